@@ -1,4 +1,4 @@
-<!-- What goes wrong is told by the commands themselves; the libraries keep quiet. -->
+<!-- Library logging is off, because the commands report their own errors. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <root level="OFF"/>

@@ -15,7 +15,7 @@ import io.serviceregistry.bench.watch.WatchCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The program: one subcommand per kind of run. */
+/** The entry point of {@code registry-bench}, with one subcommand for each kind of benchmark or test run. */
 @Command(
         name = "registry-bench",
         mixinStandardHelpOptions = true,
@@ -38,7 +38,7 @@ import picocli.CommandLine.Command;
 public final class Main {
     private Main() {}
 
-    /** Runs one command and exits as it ended. */
+    /** Runs a subcommand and exits with its exit code. */
     public static void main(String[] args) {
         System.exit(new CommandLine(new Main())
                 .setCaseInsensitiveEnumValuesAllowed(true)

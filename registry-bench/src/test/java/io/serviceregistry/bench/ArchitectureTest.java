@@ -8,7 +8,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
-/** Who may import whom in registry-bench. */
+/** Checks the package dependencies and class names of registry-bench. */
 @AnalyzeClasses(packages = "io.serviceregistry.bench", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 

@@ -9,9 +9,12 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Scripts that were written for a released {@code registry-bench} work with this one. */
+/** Checks that scripts written for a released {@code registry-bench} still work with this version. */
 class ReleasedCommandsTest {
-    /** Written as they are into the file of {@code compare}, and in part into the JSON of other runs. */
+    /**
+     * The records that are serialized into the JSON file of {@code compare}, and partly into the JSON of other commands. Maps the prefix of
+     * their keys in the list of released names to the current class name.
+     */
     private static final List<String> IN_JSON = List.of("report.Environment", "report.Comparison", "peer.Plan");
 
     @Test

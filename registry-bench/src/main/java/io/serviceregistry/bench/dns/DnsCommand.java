@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench dns}: what questions cost one node, and how soon it answers. */
+/** {@code registry-bench dns}: measures the latency and CPU cost of DNS queries on one node. */
 @Command(
         name = "dns",
         mixinStandardHelpOptions = true,
@@ -116,7 +116,7 @@ public final class DnsCommand implements Callable<Integer> {
         return IntStream.range(0, services).mapToObj(i -> "service-" + i).toList();
     }
 
-    /** Each registration replaces the one before. */
+    /** Re-registers the same instance at a fixed rate; each registration replaces the previous one. */
     private void change(RegistryClient client, ScheduledExecutorService thread) {
         var unused = thread.scheduleAtFixedRate(
                 () -> {

@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /**
- * Questions by UDP at a fixed rate, A and SRV in turn. Latency counts from the time at which a question was due, so a sender that is held
- * up hides nothing. One thread sends and receives.
+ * Sends DNS queries over UDP at a fixed rate, alternating between A and SRV. Latency is measured from the scheduled send time, so a delayed
+ * sender does not hide slow responses. One thread sends and receives.
  */
 final class DnsLoad {
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -22,22 +22,22 @@ final class DnsLoad {
     private static final short A = 1;
     private static final short SRV = 33;
 
-    /** An authoritative answer without an error, not cut. */
+    /** The DNS header flags of an authoritative, untruncated response without an error. */
     private static final int GOOD_FLAGS = 0x8400;
 
     private static final int TRUNCATED = 0x0200;
 
-    /** Between two looks at the socket, and so part of each latency; spinning would take a processor from the nodes. */
+    /** Interval between polls of the socket, which adds to each measured latency. Spinning would take a processor from the nodes. */
     private static final long PAUSE_NANOS = 50_000;
 
-    /** What came of a run; the questions that are neither right nor wrong were lost. */
+    /** The result of a DNS load run. Queries with neither a correct nor a wrong response were lost. */
     record Result(long asked, long right, long wrong, Latency latency) {}
 
     private final InetSocketAddress node;
     private final List<ByteBuffer> questions;
     private final int records;
 
-    /** A right answer has so many {@code records}, or says that it was cut. */
+    /** Creates a load in which a response is correct if it has exactly {@code records} answer records or is marked as truncated. */
     DnsLoad(InetSocketAddress node, List<String> services, int records) {
         this.node = node;
         this.questions = services.stream()
@@ -83,7 +83,7 @@ final class DnsLoad {
         }
     }
 
-    /** With EDNS, for answers of up to 1232 bytes. */
+    /** Encodes a DNS query that advertises a UDP payload size of 1232 bytes with EDNS. */
     private static ByteBuffer question(String service, short type) {
         ByteBuffer out = ByteBuffer.allocate(128).put(HexFormat.of().parseHex("000000000001000000000001"));
         for (String label : List.of(service, "service", "consul", "")) {

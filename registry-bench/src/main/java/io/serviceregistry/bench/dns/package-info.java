@@ -1,4 +1,4 @@
-/** What the DNS door costs and how soon it answers, at a fixed rate of questions. */
+/** Benchmark of the latency and CPU cost of the DNS API at a fixed query rate. */
 @NullMarked
 package io.serviceregistry.bench.dns;
 

@@ -17,17 +17,18 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 
 /**
- * Clients that each follow the health of one service by Consul's blocking queries: while instances change, then at rest.
- * A change is a tag with the time at which it was sent, so whoever reads it knows how long it took.
+ * Simulates Consul clients that each watch the health of one service with blocking queries, first while instances change and then while
+ * idle. Each change sets a tag that contains its send time, from which a client computes the propagation latency.
  */
 final class ConsulLoad {
     private static final String TAG = "\"sent-at-";
     private static final int REST_FRACTION = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(40); // less than a poll's wait, which tells anyway
+    // Shorter than a poll's wait time, after which even a missed change would be returned.
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     private final Fleet fleet;
     private final Servers servers;
-    private final AtomicLongArray lastSentNanos; // by service
+    private final AtomicLongArray lastSentNanos; // indexed by service
     private final Latency told = new Latency("from a registration to a poll's answer");
     private final long beginNanos = System.nanoTime();
     private volatile long countsFromNanos = Long.MAX_VALUE;
@@ -38,7 +39,7 @@ final class ConsulLoad {
         this.lastSentNanos = new AtomicLongArray(fleet.services());
     }
 
-    /** The polls go on until the servers end. */
+    /** Runs the load and returns its results. The long polls continue until the servers stop. */
     Figures measure(ExecutorService threads) throws InterruptedException, ExecutionException {
         servers.populate(fleet.instances(), instance -> registration(instance, ""));
         List<Poller> pollers =
@@ -71,7 +72,7 @@ final class ConsulLoad {
         return figures;
     }
 
-    /** Of the first instance of each service in turn. */
+    /** Returns a request that changes the first instance of a service, chosen round-robin. */
     private Request change(int number) {
         int service = number % fleet.services();
         long now = nowNanos();
@@ -104,7 +105,7 @@ final class ConsulLoad {
             follow(connection.send(poll("0")).get());
         }
 
-        @SuppressWarnings("FutureReturnValueIgnored") // its failure is kept
+        @SuppressWarnings("FutureReturnValueIgnored") // A failure is stored in the failure field.
         private void follow(Answer answer) {
             long now = nowNanos();
             String text = answer.text();

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench doors}: a fleet of Eureka's or Consul's clients. */
+/** {@code registry-bench doors}: measures the Eureka or Consul API under a fleet of simulated clients. */
 @Command(
         name = "doors",
         mixinStandardHelpOptions = true,
@@ -93,7 +93,8 @@ public final class DoorsCommand implements Callable<Integer> {
         RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
         print(Environment.ofMachine(checkout, run.path()).text());
         Path data = run.path().resolve("registry");
-        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory()); // one for each registry
+        // One for the registry and one for Eureka.
+        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
         ExecutorService threads = Executors.newCachedThreadPool();
         List<String> failures;
         try (RegistryCluster cluster = new RegistryCluster(nodes, data, java, SETTINGS).withHttp()) {
@@ -150,7 +151,7 @@ public final class DoorsCommand implements Callable<Integer> {
         }
     }
 
-    /** With the Java and the heap of a node. It would log a line for each registration. */
+    /** Starts a real Eureka server with the JVM and heap of a node. The log level is raised because Eureka logs each registration. */
     private ServerProcess startEureka(int port, Path data) {
         List<String> command = new ArrayList<>();
         command.add(java.javaHome().resolve("bin/java").toString());

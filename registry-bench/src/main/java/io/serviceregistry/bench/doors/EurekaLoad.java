@@ -12,8 +12,8 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
 /**
- * A fleet with Eureka's defaults: every instance renews, and every client fetches, each 30 seconds. Heartbeats use as
- * many connections as fetches, since each real instance has its own.
+ * Simulates Eureka clients with default settings: each instance sends a heartbeat, and each client fetches the registry, every 30 seconds.
+ * Heartbeats use as many connections as fetches, because each real instance has its own connection.
  */
 record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
     private static final double INTERVAL_SECONDS = 30;
@@ -21,7 +21,7 @@ record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
     private static final Request DELTA = new Request("GET", "/eureka/apps/delta", "");
     private static final Pattern INSTANCE = Pattern.compile("\"instanceId\"");
 
-    /** As Spring Cloud writes it, but for a lease that outlasts the registration of the others. */
+    /** A registration body as Spring Cloud sends it, except for a longer lease that does not expire while the other instances register. */
     private static final String REGISTRATION = """
             {"instance": {"instanceId": "%1$s:%2$s:8080", "app": "%3$s", "hostName": "%1$s", "ipAddr": "%1$s",
             "vipAddress": "%2$s", "secureVipAddress": "%2$s", "status": "UP", "overriddenStatus": "UNKNOWN",
@@ -32,7 +32,10 @@ record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
             "leaseInfo": {"renewalIntervalInSecs": 30, "durationInSecs": 600}, "lastDirtyTimestamp": %4$s,
             "metadata": {"management.port": "8080", "started": "%4$s"}}}""";
 
-    /** Also has each server encode the whole list once, which takes longer than a short warm-up. */
+    /**
+     * Registers all instances, then fetches the full registry once from each server, because the first encoding takes longer than a short
+     * warm-up.
+     */
     void populate() {
         servers.populate(fleet.instances(), this::registration);
         servers.sendToEach(EVERYTHING);
@@ -63,7 +66,7 @@ record EurekaLoad(Fleet fleet, Servers servers, ExecutorService threads) {
                 servers.callers(clients, i -> ofInstance.apply(i % fleet.instances())), perSecond, fleet.phases()));
     }
 
-    /** From the other end than the heartbeats, which would meet the first change. */
+    /** Returns a re-registration. Starts from the last instance, so that the first change does not race with that instance's heartbeat. */
     private Request change(int number) {
         return registration(fleet.instances() - 1 - number);
     }

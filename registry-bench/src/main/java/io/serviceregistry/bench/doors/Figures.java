@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What one registry came to under one load, and what went wrong. */
+/** The measurements and failures of one system under a simulated Eureka or Consul client fleet. */
 final class Figures {
     private final Map<String, Double> values = new LinkedHashMap<>();
     private final List<String> failures = new ArrayList<>();
@@ -17,7 +17,7 @@ final class Figures {
         values.put(measure, value);
     }
 
-    /** Adds the CPU use of the processes, each in percent of one core. */
+    /** Adds the total, highest and lowest CPU usage of the processes, given in percent of one core. */
     void addCpu(List<Double> processes) {
         add("CPU, % of a core", sum(processes));
         add("CPU of the busiest process", Collections.max(processes));

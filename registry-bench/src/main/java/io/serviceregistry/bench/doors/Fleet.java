@@ -2,7 +2,7 @@ package io.serviceregistry.bench.doors;
 
 import io.serviceregistry.bench.load.Phases;
 
-/** Who is registered, how many ask for them, how often an instance changes, and for how long. */
+/** The numbers of instances and clients, the change rate and the duration of a Eureka or Consul API benchmark. */
 record Fleet(int instances, int clients, double changesPerSecond, Phases phases) {
     private static final int INSTANCES_PER_SERVICE = 100;
 
@@ -21,7 +21,7 @@ record Fleet(int instances, int clients, double changesPerSecond, Phases phases)
         return "service-" + (instance % services());
     }
 
-    /** Nobody calls it. */
+    /** Returns a made-up IP address for an instance. Nothing connects to it. */
     static String host(int instance) {
         return "10." + ((instance >> 16) & 255) + '.' + ((instance >> 8) & 255) + '.' + (instance & 255);
     }

@@ -17,9 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** The processes of one registry and their HTTP ports, over which clients are spread evenly. */
+/** The server processes of one system under test and their HTTP ports, over which clients are spread evenly. */
 record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loop) {
-    /** Connections for writes: enough that none waits for another. */
+    /** Number of connections for writes; enough that no write waits for a connection. */
     static final int WRITERS = 64;
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -36,7 +36,7 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
         return new HttpConnection(loop, ports.get(client % ports.size()), true);
     }
 
-    /** So many clients, who together send request 0, 1, 2 and on. */
+    /** Returns one caller per client. The callers share a counter from which they take the number of each request. */
     List<Caller> callers(int clients, IntFunction<Request> requests) {
         AtomicInteger next = new AtomicInteger();
         return IntStream.range(0, clients)
@@ -45,7 +45,7 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
                 .toList();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the completion learns of it
+    @SuppressWarnings("FutureReturnValueIgnored") // A failure is reported to the completion.
     private void call(HttpConnection connection, Request request, Caller.Completion done) {
         connection
                 .send(request)
@@ -60,7 +60,9 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
                         loop);
     }
 
-    /** Sends so many registrations, as soon as every server takes the first; blocks, and fails if one does. */
+    /**
+     * Waits until every server accepts the first registration, then registers all instances. Blocks, and throws if a registration fails.
+     */
     void populate(int instances, IntFunction<Request> registrations) {
         sendToEach(registrations.apply(0));
         List<CompletableFuture<?>> writers = IntStream.range(0, WRITERS)
@@ -77,7 +79,7 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
         writers.forEach(CompletableFuture::join);
     }
 
-    /** Sends the request to each server until it succeeds; blocks. */
+    /** Sends the request to each server, retrying until it succeeds. Blocks. */
     void sendToEach(Request request) {
         IntStream.range(0, ports.size()).forEach(server -> insist(connect(server), request));
     }
@@ -97,7 +99,7 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
         }
     }
 
-    /** Returns the CPU use of each process, in percent of one core, for a time that begins after a delay; blocks. */
+    /** Waits for {@code delay}, then measures the CPU usage of each process for {@code time}, and returns it in percent of one core. */
     List<Double> cpuPercent(Duration delay, Duration time) throws InterruptedException {
         TimeUnit.NANOSECONDS.sleep(delay.toNanos());
         long[] before = cpuMicros();

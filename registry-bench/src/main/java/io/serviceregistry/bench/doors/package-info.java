@@ -1,6 +1,6 @@
 /**
- * What fleets of Eureka's and Consul's clients take of a cluster. The load sends what those clients send, and leaves most
- * answers unread: it shares the machine with what it measures.
+ * Benchmarks of the Eureka and Consul APIs under fleets of simulated clients. The load generator sends the same requests as real clients
+ * but does not parse most responses, because it shares the machine with the servers.
  */
 @NullMarked
 package io.serviceregistry.bench.doors;

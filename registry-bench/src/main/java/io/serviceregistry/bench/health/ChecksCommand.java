@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench checks}: processor time, memory and spread of many HTTP checks. */
+/** {@code registry-bench checks}: measures the CPU usage, memory and distribution over time of many HTTP health checks. */
 @Command(
         name = "checks",
         mixinStandardHelpOptions = true,
@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
 public final class ChecksCommand implements Callable<Integer> {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration WAIT = Duration.ofMinutes(3);
-    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(250); // looks cost the nodes too
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(250); // Polling adds load to the nodes.
     private static final int LEVEL_OF_PROBES = 5;
     private static final int REGISTRATIONS_AT_ONCE = 200;
     private static final double MIB = 1 << 20;
@@ -175,7 +175,7 @@ public final class ChecksCommand implements Callable<Integer> {
 
     private void measure(RegistryCluster cluster, ProbedServices services, List<ServerProcess> checkers) {
         awaitHealthy(cluster, checks);
-        Waiting.elapse(INTERVAL); // in which each check takes its place
+        Waiting.elapse(INTERVAL); // Lets each check settle into its slot in the interval.
         long revision = revision(cluster);
         Map<ServerProcess, Long> cpu =
                 checkers.stream().collect(Collectors.toMap(each -> each, each -> ProcessCpu.micros(each.pid())));

@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.BitSet;
 import java.util.concurrent.CompletableFuture;
 
-/** One HTTP server that plays all services, each at a path of its number, and notes the probes. Thread-safe. */
+/** An HTTP server that simulates all health-checked services, each at the path {@code /<number>}, and counts the probes. Thread-safe. */
 final class ProbedServices implements AutoCloseable {
     private static final int BACKLOG = 4_096;
 
@@ -34,7 +34,7 @@ final class ProbedServices implements AutoCloseable {
         return probes;
     }
 
-    /** How many services have had a probe since {@link #forget}. */
+    /** Returns the number of distinct services probed since the last call of {@link #forget}. */
     synchronized int probed() {
         return probed.cardinality();
     }
@@ -43,7 +43,7 @@ final class ProbedServices implements AutoCloseable {
         probed.clear();
     }
 
-    /** Stops the one thread of the server; its port stays open. */
+    /** Makes all services unresponsive by blocking the server's only thread. The port stays open. */
     void freeze() {
         awake = new CompletableFuture<>();
     }

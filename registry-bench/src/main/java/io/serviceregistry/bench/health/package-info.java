@@ -1,4 +1,4 @@
-/** What health checks cost those who run them: the nodes of a cluster, or one agent. */
+/** Benchmark of the cost of running health checks, either on the nodes of a cluster or on one agent. */
 @NullMarked
 package io.serviceregistry.bench.health;
 

@@ -2,11 +2,11 @@ package io.serviceregistry.bench.load;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Threads that do not keep the program alive. */
+/** Factories of daemon threads, which do not prevent the JVM from exiting. */
 public final class BackgroundThreads {
     private BackgroundThreads() {}
 
-    /** Threads of this name. */
+    /** Returns a factory of daemon threads with the given name. */
     public static ThreadFactory named(String name) {
         return task -> {
             Thread thread = new Thread(task, name);

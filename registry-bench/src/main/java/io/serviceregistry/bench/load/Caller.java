@@ -1,29 +1,29 @@
 package io.serviceregistry.bench.load;
 
 /**
- * One user of a registry, who has at most one call under way.
+ * A simulated client of the system under load, with at most one call in flight.
  *
- * <p>Never blocks. The completion is told once, on any thread; it is told of a success only after {@link #call} has returned
- * or on another thread, so that a caller may be asked again right there.
+ * <p>Never blocks. The completion is notified once, on any thread. Success is reported only after {@link #call} has returned or on another
+ * thread, so the callback may start the next call directly.
  */
 @FunctionalInterface
 public interface Caller {
-    /** Makes one call. */
+    /** Starts one asynchronous call. */
     void call(Completion completion);
 
-    /** Learns how a call ended. */
+    /** Callback for the result of a call. */
     interface Completion {
         /**
-         * It worked.
+         * Called if the call succeeded.
          *
-         * @param items what it did so many times at once: one registration, a hundred renewals
+         * @param items the number of operations in the call, such as 1 registration or 100 renewals
          */
         void succeeded(int items);
 
         /**
-         * It did not.
+         * Called if the call failed.
          *
-         * @param reason a short name that is the same for all failures of its kind
+         * @param reason a short name that is the same for all failures of one kind
          */
         void failed(String reason);
     }

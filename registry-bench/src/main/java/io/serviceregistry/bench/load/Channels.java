@@ -12,24 +12,27 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Connections to the nodes of one system, the same number to each. Answers are taken on the connections' own threads: the
- * callers of a load have nothing to do that is worth another.
+ * A fixed number of gRPC channels to each node of a system under load. Callbacks run on the event loops, because they do too little work to
+ * justify a handoff to another thread.
  */
 public final class Channels implements AutoCloseable {
     private static final int MAX_ANSWER_BYTES = 64 << 20;
 
     private final List<ManagedChannel> channels = new ArrayList<>();
 
-    /** As many as gRPC's own, which all channels of a process would share: one load's calls would wait for another's. */
+    /**
+     * Event loops for these channels only, as many as in gRPC's default group. All channels of the process would share the default group,
+     * so the calls of one load would delay those of another.
+     */
     private final EventLoopGroup threads =
             new MultiThreadIoEventLoopGroup(BackgroundThreads.named("load"), NioIoHandler.newFactory());
 
-    /** Connections to addresses, {@code host:port}; made when first used. */
+    /** Creates plaintext channels to {@code host:port} addresses. Each connects on first use. */
     public Channels(List<String> addresses, int perNode) {
         this(addresses, Credentials.NONE, perNode);
     }
 
-    /** The same with credentials. */
+    /** Creates channels that use the given credentials. */
     public Channels(List<String> addresses, Credentials credentials, int perNode) {
         for (int i = 0; i < perNode; i++) {
             for (String address : addresses) {
@@ -43,27 +46,27 @@ public final class Channels implements AutoCloseable {
     }
 
     /**
-     * One connection to an address, for those who choose where its answers are taken. All connections of this program are
-     * made here, so that they are alike.
+     * Returns a builder of one channel, for callers that choose their own executor. All of the tool's raw gRPC channels are built here, so
+     * that they have the same settings.
      */
     public static NettyChannelBuilder to(String address, Credentials credentials) {
-        // Without a scheme, which would want an IPv6 address encoded.
+        // The target has no URI scheme, because a URI would require IPv6 addresses to be percent-encoded.
         return NettyChannelBuilder.forTarget(address, credentials.transport())
                 .intercept(credentials.bearer())
                 .maxInboundMessageSize(MAX_ANSWER_BYTES);
     }
 
-    /** The same in plaintext, and without a token. */
+    /** Returns a builder of a plaintext channel without a token. */
     public static ManagedChannelBuilder<?> to(String address) {
         return to(address, Credentials.NONE);
     }
 
-    /** The connection of a caller or stream: neighbours have different nodes. */
+    /** Returns the channel for a caller or stream. Consecutive indexes map to different nodes. */
     public ManagedChannel of(int index) {
         return channels.get(index % channels.size());
     }
 
-    /** Ends all connections and the calls on them. */
+    /** Closes all channels and cancels their calls. */
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A closed loop: every caller asks again as soon as it has its answer, so the number of callers is the number of calls under
- * way, and the rate is what the system gives. A caller whose call failed waits for a moment first.
+ * Generates closed-loop load: each caller sends its next request as soon as it has a response, so concurrency is fixed and the system
+ * determines the throughput. A caller backs off briefly after a failure.
  *
- * <p>A call counts when it ended within the measure, whenever it began: every moment of the measure then weighs the same.
+ * <p>A call is counted if it completes within the measurement period, regardless of when it started, so all parts of the period have equal
+ * weight.
  */
 public final class ClosedLoop {
     private final long untilNanos;
@@ -20,7 +21,7 @@ public final class ClosedLoop {
         this.tally = tally;
     }
 
-    /** Runs the callers through the phases and returns when the last call has ended; blocks. */
+    /** Runs the warm-up and the measurement, and blocks until the last call has completed. */
     public static LoadResult run(List<Caller> callers, Phases phases) {
         long begin = System.nanoTime();
         long until = begin + phases.total().toNanos();
@@ -39,10 +40,10 @@ public final class ClosedLoop {
         return tally.result(until);
     }
 
-    /** One caller, under way from its first call to its last. */
+    /** The request loop of one caller. Counts as in flight from its first call until its last call completes. */
     private final class Turns implements Caller.Completion {
         private final Caller caller;
-        private long beganNanos; // handed from call to completion by whatever hands over the answer
+        private long beganNanos; // Visible to the callback thread through the transport's synchronization.
 
         Turns(Caller caller) {
             this.caller = caller;

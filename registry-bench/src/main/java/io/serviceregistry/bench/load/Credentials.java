@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a caller needs to be let in.
+ * The TLS trust roots and the bearer token with which a client connects to the cluster.
  *
- * @param roots PEM; without them he speaks plaintext
- * @param token empty for an anonymous caller
+ * @param roots a PEM file of CA certificates, or empty for plaintext
+ * @param token empty for an anonymous client
  */
 public record Credentials(Optional<Path> roots, String token) {
     public static final Credentials NONE = new Credentials(Optional.empty(), "");
@@ -28,31 +28,32 @@ public record Credentials(Optional<Path> roots, String token) {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Reads a token, also as editors and shells of Windows write it. */
+    /** Reads a token from a file. Accepts the byte order marks and UTF-16 that Windows editors and shells write. */
     static String tokenIn(Path file) throws IOException {
-        // A token is ASCII: without the mark of the byte order and the zeros, UTF-16 is the same text.
+        // Tokens are ASCII, so removing the byte order mark and the zero bytes decodes UTF-16.
         String token = Files.readString(file, StandardCharsets.ISO_8859_1)
                 .replaceAll("^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)|\\x00", "")
                 .strip();
-        if (!token.matches("(?![\"'{]|\\w*TOKEN=[^=])[!-~]+")) { // not in quotes, JSON or an assignment
+        // Rejects a quoted token, JSON, or a variable assignment.
+        if (!token.matches("(?![\"'{]|\\w*TOKEN=[^=])[!-~]+")) {
             throw new IOException(file + " (expected: one token, and nothing else)");
         }
         return token;
     }
 
-    /** The same with another token. */
+    /** Returns a copy with a different token. */
     public Credentials with(String newToken) {
         return new Credentials(roots, newToken);
     }
 
-    /** A client of the library that has them. */
+    /** Returns a {@link RegistryClient} builder that is configured with these credentials. */
     public RegistryClient.Builder client() {
         RegistryClient.Builder client = RegistryClient.builder();
         roots.map(ClientTls::trusting).ifPresent(client::tls);
         return token.isEmpty() ? client : client.token(() -> token);
     }
 
-    /** What adds the token to each call. */
+    /** Returns the gRPC interceptors that attach the token to each call; empty if there is no token. */
     public List<ClientInterceptor> bearer() {
         if (token.isEmpty()) {
             return List.of();

@@ -6,11 +6,11 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
 import io.grpc.protobuf.StatusProto;
 
-/** Short names for what went wrong with a call. */
+/** Maps gRPC failures to short names under which errors are counted. */
 public final class Failures {
     private Failures() {}
 
-    /** The stable reason in a failure's details where there is one, else the name of its gRPC code. */
+    /** Returns the reason from the failure's {@code ErrorInfo} detail, or the name of its gRPC status code if there is none. */
     public static String reason(Throwable failure) {
         Status status = StatusProto.fromThrowable(failure);
         if (status != null) {
@@ -19,7 +19,7 @@ public final class Failures {
                     try {
                         return detail.unpack(ErrorInfo.class).getReason();
                     } catch (InvalidProtocolBufferException e) {
-                        break; // then its code has to do
+                        break; // Fall back to the status code.
                     }
                 }
             }

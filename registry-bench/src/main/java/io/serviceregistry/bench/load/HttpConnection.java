@@ -31,17 +31,18 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's HTTP/1.1 connection to this machine, with one request at a time; made anew when the server has closed it.
- * Confined to its event loop, and closed with it. The JDK's client would pool the connections of all clients.
+ * The HTTP/1.1 connection of one simulated client to a loopback port, with one request in flight at a time. Reconnects if the server has
+ * closed it. Confined to its event loop, and closed with it. The JDK's HTTP client is unsuitable because it would pool the connections of
+ * all clients.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // whatever fails closes the channel, and that fails the request
+@SuppressWarnings("FutureReturnValueIgnored") // A failure closes the channel, which fails the request.
 public final class HttpConnection {
     private static final int MAX_BODY_BYTES = 256 << 20;
     private static final int PATIENCE_SECONDS = 90; // longer than a long poll
 
     public record Request(String method, String path, String body) {}
 
-    /** An answer with a status of success; its body is as it was sent. */
+    /** A 2xx response. The body is stored as received, possibly compressed. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Answer(HttpHeaders headers, byte[] body) {
         public String text() {
@@ -68,7 +69,7 @@ public final class HttpConnection {
         this.acceptEncoding = gzip ? "gzip" : "identity";
     }
 
-    /** From any thread. Fails for any status but 2xx. */
+    /** Sends a request; may be called from any thread. The future fails if the status is not 2xx. */
     public CompletableFuture<Answer> send(Request request) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         loop.execute(() -> {
@@ -117,7 +118,7 @@ public final class HttpConnection {
             awaited = answer;
             answer.whenComplete((unused, failure) -> {
                 if (failure != null) {
-                    connected.channel().close(); // a late answer must not count for the next request
+                    connected.channel().close(); // A late response must not be matched to the next request.
                 }
             });
             connected.addListener(attempt -> {
@@ -133,7 +134,7 @@ public final class HttpConnection {
         protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
             if (response.status().code() / 100 == 2) {
                 awaited.complete(new Answer(response.headers(), ByteBufUtil.getBytes(response.content())));
-                awaited = new CompletableFuture<>(); // or each client would keep a whole list
+                awaited = new CompletableFuture<>(); // Otherwise each client would retain its last response body.
             } else {
                 awaited.completeExceptionally(
                         new IOException("status " + response.status().code()));

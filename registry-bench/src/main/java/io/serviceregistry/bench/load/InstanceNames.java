@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Generates the names of instances, ten for each service. Thread-safe. */
 public final class InstanceNames {
-    /** Instances of each service. */
+    /** Number of generated instances per service. */
     public static final int PER_SERVICE = 10;
 
     private final String prefix;
@@ -12,38 +12,39 @@ public final class InstanceNames {
     private final AtomicLong next = new AtomicLong();
 
     /**
-     * An instance.
+     * The name of a generated instance.
      *
-     * @param service the service's name
-     * @param id the instance's within it
-     * @param number counted from 0
+     * @param id the instance id, unique within the service
+     * @param number the sequence number of the name, starting at 0
      */
     public record Name(String service, String id, long number) {}
 
-    /** Creates names that never repeat. */
+    /** Creates a generator whose names never repeat. */
     public InstanceNames(String prefix) {
         this(prefix, Long.MAX_VALUE);
     }
 
-    /** Creates names that repeat after {@code distinct} instances. Their numbers, and so their addresses, keep counting. */
+    /**
+     * Creates a generator whose names repeat after {@code distinct} instances. The sequence numbers keep increasing, so a repeated name
+     * gets a new IP address.
+     */
     public InstanceNames(String prefix, long distinct) {
         this.prefix = prefix;
         this.distinct = distinct;
     }
 
-    /** The next one. */
     public Name next() {
         long number = next.getAndIncrement();
         long index = number % distinct;
         return new Name(service(index / PER_SERVICE), "i-" + index % PER_SERVICE, number);
     }
 
-    /** The name of a service, counted from 0. */
+    /** Returns the name of the service with the given zero-based number. */
     public String service(long number) {
         return prefix + "-" + number;
     }
 
-    /** How many were handed out. */
+    /** Returns the number of names generated so far. */
     public long count() {
         return next.get();
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench load}: one workload against a running cluster. */
+/** {@code registry-bench load}: runs one workload against an existing cluster. */
 @Command(
         name = "load",
         mixinStandardHelpOptions = true,

@@ -5,7 +5,7 @@ import io.serviceregistry.bench.report.Table;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A load's result for people and for programs. */
+/** Formats the result of a load run as a text table or as JSON. */
 final class LoadReport {
     private final String name;
     private final LoadResult result;
@@ -15,7 +15,7 @@ final class LoadReport {
         this.result = result;
     }
 
-    /** A table of one row, and a line for each kind of error. */
+    /** Returns a one-row table, followed by a line for each error reason. */
     String text() {
         Table table = new Table("workload", "items/s", "calls/s", "p50 ms", "p90", "p99", "p99.9", "max", "errors");
         table.row(

@@ -5,14 +5,14 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a load came to.
+ * The throughput, latencies and errors of a load run.
  *
- * @param seconds how long was measured
- * @param calls calls that succeeded while measuring
- * @param items what these calls did
- * @param acknowledged what all calls of the run did, the warm-up and the calls under way at its end included
- * @param latencyNanos of the calls counted in {@code calls}
- * @param errors how many calls failed, by reason, warm-up included
+ * @param seconds the duration of the measurement
+ * @param calls the number of successful calls in the measurement period
+ * @param items the number of operations in those calls; one call may renew many leases
+ * @param acknowledged the number of successful operations in the whole run, including the warm-up and calls that completed late
+ * @param latencyNanos the latencies of the calls counted in {@code calls}
+ * @param errors the number of failed calls by reason, including the warm-up
  */
 public record LoadResult(
         double seconds, long calls, long items, long acknowledged, Histogram latencyNanos, Map<String, Long> errors) {
@@ -22,22 +22,21 @@ public record LoadResult(
         errors = new TreeMap<>(errors);
     }
 
-    /** Items in a second. */
     public double itemsPerSecond() {
         return items / seconds;
     }
 
-    /** The latency that so many percent of the calls stayed within, in milliseconds. */
+    /** Returns the latency at a percentile (0 to 100), in milliseconds. */
     public double millisAt(double percentile) {
         return latencyNanos.getValueAtPercentile(percentile) / NANOS_PER_MILLI;
     }
 
-    /** The longest latency, in milliseconds. */
+    /** Returns the maximum latency in milliseconds. */
     public double maxMillis() {
         return latencyNanos.getMaxValue() / NANOS_PER_MILLI;
     }
 
-    /** How many calls failed. */
+    /** Returns the total number of failed calls. */
     public long failures() {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }

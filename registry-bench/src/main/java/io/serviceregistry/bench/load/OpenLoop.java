@@ -7,18 +7,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * An open loop: calls are due at a fixed rate, whether or not the earlier ones were answered, as the calls of many
- * independent users are. Latency counts from the moment a call was due, not from when a caller was free to make it: a system
- * that stalls for a second is charged that second for every call due in it (no coordinated omission).
+ * Generates open-loop load: calls are scheduled at a fixed rate regardless of earlier responses, like the calls of many independent users.
+ * Latency is measured from the scheduled time, not from when a caller became free, so a stall counts against every call that was scheduled
+ * during it (no coordinated omission).
  *
- * <p>A call counts when it was due within the measure. One that is due while every caller has a call under way waits for the
- * first that becomes free, and its wait counts; calls due within the run are made even when that takes longer than the run,
- * and then the rate is that of the longer time.
+ * <p>A call is counted if it was scheduled within the measurement period. If all callers are busy, it waits for the first free one, and the
+ * wait is part of its latency. All scheduled calls are made even if that overruns the period; throughput is then computed over the longer
+ * time.
  */
 public final class OpenLoop {
     private static final long LOOK_AGAIN_NANOS = 100_000;
 
-    private final Deque<Caller> free; // guarded by itself, and so is next
+    private final Deque<Caller> free; // Guarded by itself; the same lock guards next.
     private final Schedule schedule;
     private final long untilNanos;
     private final LongSupplier clock;
@@ -36,7 +36,10 @@ public final class OpenLoop {
         this.pauses = pauses;
     }
 
-    /** Runs the phases at a rate, with at most as many calls under way as there are callers; blocks. */
+    /**
+     * Runs the warm-up and the measurement at a fixed rate, with at most one call in flight per caller. Blocks until the last call has
+     * completed.
+     */
     public static LoadResult run(List<Caller> callers, double callsPerSecond, Phases phases) {
         long begin = System.nanoTime();
         long until = begin + phases.total().toNanos();
@@ -52,7 +55,7 @@ public final class OpenLoop {
         return tally.result(Math.max(until, System.nanoTime()));
     }
 
-    /** Makes the calls that are due, as far as callers are free, and answers when to look again. */
+    /** Starts the calls that are due while idle callers are available, and returns the monotonic time at which to check again. */
     long makeDueCalls() {
         while (true) {
             Caller caller;
@@ -64,7 +67,7 @@ public final class OpenLoop {
                 }
                 caller = free.poll();
                 if (caller == null) {
-                    return clock.getAsLong() + LOOK_AGAIN_NANOS; // whoever becomes free makes it sooner
+                    return clock.getAsLong() + LOOK_AGAIN_NANOS; // A caller that becomes idle starts the call earlier.
                 }
                 next++;
             }
@@ -98,7 +101,7 @@ public final class OpenLoop {
             synchronized (free) {
                 free.add(caller);
             }
-            makeDueCalls(); // before it stops being under way: while calls are due, some are under way
+            makeDueCalls(); // Before the decrement, so that the in-flight count stays above zero while calls are due.
             underway.ended();
         }
     }

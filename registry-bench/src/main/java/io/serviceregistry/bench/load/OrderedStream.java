@@ -13,30 +13,28 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream on which every message is answered, in order. When it breaks, the messages without an answer have failed, and the
- * next message opens another. Thread-safe.
+ * A bidirectional gRPC stream on which each request gets one response, in order. If the stream breaks, the pending requests fail, and the
+ * next request opens a new stream. Thread-safe.
  */
 public final class OrderedStream<Q, R> {
     private final Channel channel;
     private final MethodDescriptor<Q, R> method;
     private @Nullable Opened opened; // guarded by this
 
-    /** What becomes of one message. */
+    /** Callback for the result of one request. */
     public interface Reply<R> {
-        /** It was answered. */
         void answered(R answer);
 
-        /** It was not. */
+        /** Called if the stream broke before the response arrived. */
         void failed(String reason);
     }
 
-    /** A stream of a method; opened when first used. */
+    /** Creates a stream that is opened by its first request. */
     public OrderedStream(Channel channel, MethodDescriptor<Q, R> method) {
         this.channel = channel;
         this.method = method;
     }
 
-    /** Sends one message. */
     public void send(Q message, Reply<R> reply) {
         synchronized (this) {
             Opened stream = opened;
@@ -59,7 +57,7 @@ public final class OrderedStream<Q, R> {
         return channel.newCall(method, CallOptions.DEFAULT);
     }
 
-    /** One life of the stream; its fields are guarded by the outer object. */
+    /** One underlying gRPC call of the stream. Its fields are guarded by the enclosing object. */
     private final class Opened implements StreamObserver<R> {
         final Queue<Reply<R>> waiting = new ArrayDeque<>();
 

@@ -5,8 +5,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The moment that a caller waits after a failure. Refusals come fast and would be all that is measured, and some come before
- * the call has even returned: going on at once would be a recursion.
+ * Delays a caller's next request after a failure. Without the delay, fast rejections would dominate the measurement, and failures that are
+ * reported synchronously would cause unbounded recursion.
  */
 final class Pauses implements AutoCloseable {
     private static final long PAUSE_MILLIS = 20;

@@ -3,10 +3,10 @@ package io.serviceregistry.bench.load;
 import java.time.Duration;
 
 /**
- * The two phases of a run.
+ * The durations of the two phases of a load run.
  *
- * @param warmUp load that does not count
- * @param measure load that does
+ * @param warmUp the initial phase, whose calls are not measured
+ * @param measure the measurement period
  */
 public record Phases(Duration warmUp, Duration measure) {
     public Phases {
@@ -16,12 +16,11 @@ public record Phases(Duration warmUp, Duration measure) {
         }
     }
 
-    /** Phases of so many seconds. */
     public static Phases ofSeconds(double warmUp, double measure) {
         return new Phases(duration(warmUp), duration(measure));
     }
 
-    /** Both together. */
+    /** Returns the duration of the warm-up plus the measurement. */
     public Duration total() {
         return warmUp.plus(measure);
     }

@@ -4,16 +4,16 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
-/** Instances that are there before a measure begins, and their leases. */
+/** Registers the instances that a workload needs before its measurement starts. */
 public final class Population {
     private static final int CALLERS = 128;
 
     private Population() {}
 
     /**
-     * Registers the first so many instances of the names; blocks, and fails when one of them fails: the names would have a gap.
+     * Registers the next {@code instances} names, blocks until all are acknowledged, and returns their lease ids.
      *
-     * @return the leases, as many as instances
+     * @throws IllegalStateException if a registration fails, because that would leave a gap in the names
      */
     public static long[] register(Target target, InstanceNames names, int instances) {
         Gathered gathered = new Gathered(instances);
@@ -26,7 +26,7 @@ public final class Population {
     private static final class Gathered implements LongConsumer {
         private final long[] leases;
         private final AtomicInteger claimed = new AtomicInteger();
-        private int granted; // guarded by this, as is failure
+        private int granted; // Guarded by this, as is failure.
         private String failure = "";
 
         Gathered(int instances) {

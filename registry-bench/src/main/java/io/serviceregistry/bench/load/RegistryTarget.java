@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
- * The service registry: each caller is a client of its own with request ids, as those of the client library are, and renews
- * over the stream for that.
+ * Generates load on this project's service registry over gRPC. Like the client library, each registering caller has its own client id and
+ * sends request ids, and renewals use the {@code KeepAlive} stream.
  */
 public final class RegistryTarget implements Target {
     private final Channels channels;
@@ -34,16 +34,16 @@ public final class RegistryTarget implements Target {
     private final AtomicLong registryTimeMillis = new AtomicLong();
 
     /**
-     * A target of nodes at addresses.
+     * Creates a target with plaintext connections to the given nodes.
      *
-     * @param ttl of the leases registered; the instances go when they lapse
-     * @param seed for the order in which services are asked for
+     * @param ttl the TTL of the leases; instances are removed as soon as their leases expire
+     * @param seed the random seed that selects the services to look up
      */
     public RegistryTarget(List<String> addresses, int connectionsPerNode, Duration ttl, long seed) {
         this(addresses, Credentials.NONE, connectionsPerNode, ttl, Duration.ZERO, seed);
     }
 
-    /** The same with credentials, and with instances that go so long after they have lapsed. */
+    /** Creates a target with credentials, whose instances are removed {@code removeAfter} after their leases expire. */
     public RegistryTarget(
             List<String> addresses,
             Credentials credentials,

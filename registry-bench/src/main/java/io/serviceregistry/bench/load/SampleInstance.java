@@ -4,11 +4,11 @@ import io.serviceregistry.proto.v1.Endpoint;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
 
-/** What an instance says of itself: the same for every system, about 150 bytes. */
+/** The instance data that the benchmarks register: about 150 bytes, and the same for every compared system. */
 public final class SampleInstance {
     private SampleInstance() {}
 
-    /** Everything but the lease. */
+    /** Returns an instance specification that is complete except for the lease policy. */
     public static InstanceSpec.Builder of(InstanceNames.Name name) {
         return InstanceSpec.newBuilder()
                 .setKey(InstanceKey.newBuilder().setService(name.service()).setInstanceId(name.id()))

@@ -1,11 +1,10 @@
 package io.serviceregistry.bench.load;
 
 /**
- * When the calls of an open loop are due: call number i at i / rate after the beginning. Computed from the number, so that
- * rounding does not add up.
+ * The send times of an open-loop load: call {@code i} is due {@code i / callsPerSecond} seconds after the start. Each time is computed from
+ * the call number, so rounding errors do not accumulate.
  *
  * @param beginNanos the monotonic time of call 0
- * @param callsPerSecond the rate
  */
 public record Schedule(long beginNanos, double callsPerSecond) {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -16,7 +15,7 @@ public record Schedule(long beginNanos, double callsPerSecond) {
         }
     }
 
-    /** When a call is due. */
+    /** Returns the monotonic time at which the call with the given number is due. */
     public long dueNanos(long call) {
         return beginNanos + (long) Math.ceil(call * NANOS_PER_SECOND / callsPerSecond);
     }

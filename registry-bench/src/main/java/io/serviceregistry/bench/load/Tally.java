@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Recorder;
 
 /**
- * Counts the calls of a run. Each has one moment that decides whether it counts for the measure; which moment that is, is the
- * loop's affair. Thread-safe.
+ * Collects the counts, latencies and errors of the calls in a load run. The load driver supplies one timestamp per call, which determines
+ * whether the call falls within the measurement period. Thread-safe.
  */
 final class Tally {
-    /** Longer calls are counted as this long. */
+    /** Upper limit of the histogram; higher latencies are recorded as this value. */
     static final long MAX_LATENCY_NANOS = 120_000_000_000L;
 
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -24,13 +24,13 @@ final class Tally {
     private final LongAdder acknowledged = new LongAdder();
     private final Map<String, LongAdder> errors = new ConcurrentHashMap<>();
 
-    /** Measures from a point of monotonic time until before another. */
+    /** Creates statistics for a measurement period in monotonic time, from inclusive and until exclusive. */
     Tally(long fromNanos, long untilNanos) {
         this.fromNanos = fromNanos;
         this.untilNanos = untilNanos;
     }
 
-    /** A call that succeeded; it counts for the measure if the moment is within it. */
+    /** Records a successful call. Its latency and throughput count only if the timestamp is within the measurement period. */
     void succeeded(long momentNanos, long latencyNanos, int itemsDone) {
         acknowledged.add(itemsDone);
         if (momentNanos - fromNanos >= 0 && momentNanos - untilNanos < 0) {
@@ -40,12 +40,11 @@ final class Tally {
         }
     }
 
-    /** A call that failed. */
     void failed(String reason) {
         errors.computeIfAbsent(reason, unused -> new LongAdder()).increment();
     }
 
-    /** What was counted in the time from the begin of the measure to a point of time; asked once. */
+    /** Returns the result, with rates computed from the start of the measurement until {@code endNanos}. Call only once. */
     LoadResult result(long endNanos) {
         Map<String, Long> failed = new TreeMap<>();
         errors.forEach((reason, count) -> failed.put(reason, count.sum()));

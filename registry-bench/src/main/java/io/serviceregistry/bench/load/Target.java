@@ -3,49 +3,48 @@ package io.serviceregistry.bench.load;
 import java.util.function.LongConsumer;
 
 /**
- * A system under load: it makes callers who do the same job on every system, each in the way its users would. Closing ends
- * the connections. Thread-safe.
+ * A system under load, such as the registry or etcd. Creates callers that perform the same operations on every system, each in the way that
+ * is usual for that system. Closing it closes the connections. Thread-safe.
  */
 public interface Target extends AutoCloseable {
-    /** How fresh an answer is. */
+    /** The consistency level of lookups. */
     enum Freshness {
-        /** Reflects every write acknowledged before the question. */
+        /** The response reflects every write that was acknowledged before the request. */
         LINEARIZABLE,
-        /** Reflects what this target has written itself. */
+        /** The response reflects at least the writes made through this target (read-your-writes). */
         AT_LEAST,
-        /** What the node asked has. */
+        /** The response reflects the local state of the queried node, which may be stale. */
         LOCAL
     }
 
     /**
-     * A caller who registers an instance after the other, each with a lease.
+     * Returns a caller that registers a new instance with a lease in each call.
      *
-     * @param index its number, which chooses its node
-     * @param names where the instances' names come from
-     * @param leases gets the id of each lease granted, on any thread
+     * @param index the number of the caller, which selects the node
+     * @param leases receives the id of each granted lease, on any thread
      */
     Caller registering(int index, InstanceNames names, LongConsumer leases);
 
     /**
-     * A stream to a node on which leases are renewed.
+     * Returns a new stream for lease renewals.
      *
-     * @param index its number, which chooses its node
+     * @param index the number of the stream, which selects the node
      */
     Renewals renewals(int index);
 
     /**
-     * A caller who asks for the instances of one of several services, a different one each time.
+     * Returns a caller that looks up the instances of a randomly chosen service in each call.
      *
-     * @param services the services' names are those of the first so many
+     * @param services the number of services to choose from, starting with the first in {@code names}
      */
     Caller discovering(int index, InstanceNames names, int services, Freshness freshness);
 
     @Override
     void close();
 
-    /** Renews leases over one stream. */
+    /** A stream on which leases are renewed, shared by several callers. */
     interface Renewals {
-        /** A caller who renews all of these leases with one message. */
+        /** Returns a caller that renews all of the given leases with one message per call. */
         Caller renewing(long[] leaseIds);
     }
 }

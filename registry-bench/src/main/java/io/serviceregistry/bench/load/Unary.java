@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One question, one answer. */
+/** Makes asynchronous unary gRPC calls with a fixed deadline. */
 public final class Unary {
-    /** Far above what a call takes while its system works. */
+    /** Call deadline, far above the latency of a healthy system. */
     private static final long DEADLINE_SECONDS = 30;
 
     private Unary() {}
 
-    /** Asks; exactly one of the two is told, with the answer or the reason there is none. */
+    /** Starts a call. Exactly one of the two callbacks is invoked, with the response or with the failure reason. */
     public static <Q, R> void call(
             Channel channel, MethodDescriptor<Q, R> method, Q request, Consumer<R> answered, Consumer<String> failed) {
         ClientCalls.asyncUnaryCall(

@@ -2,19 +2,19 @@ package io.serviceregistry.bench.load;
 
 import java.time.Duration;
 
-/** How many calls are under way, so that a run can end after them. Thread-safe. */
+/** Counts the calls in flight, so that a run can wait for them to complete. Thread-safe. */
 public final class Underway {
-    /** Calls have deadlines that are shorter. */
+    /** Maximum wait for calls in flight; longer than the deadline of a gRPC call. */
     private static final Duration BOUND = Duration.ofSeconds(60);
 
     private int count;
 
-    /** One more is. */
+    /** Records the start of a call. */
     public synchronized void began() {
         count++;
     }
 
-    /** One is no more. */
+    /** Records the completion of a call. */
     public synchronized void ended() {
         count--;
         if (count == 0) {
@@ -26,7 +26,7 @@ public final class Underway {
         return count;
     }
 
-    /** Returns when none is under way. */
+    /** Blocks until no call is in flight. */
     public synchronized void awaitNone() {
         long deadline = System.nanoTime() + BOUND.toNanos();
         try {

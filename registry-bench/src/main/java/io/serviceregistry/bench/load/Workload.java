@@ -7,15 +7,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What a load consists of. */
+/** The kinds of calls that a load consists of. */
 public enum Workload {
-    /** Registrations of instances that are not there yet. */
+    /** Registrations of new instances. */
     REGISTER,
-    /** Renewals of leases, over streams. */
+    /** Lease renewals over streams. */
     RENEW,
-    /** Questions for the ten instances of a service. */
+    /** Lookups of a service with ten instances. */
     DISCOVER,
-    /** Of ten calls, on average, six renewals, three questions and one registration. */
+    /** A random mix of 60% renewals, 30% lookups and 10% registrations. */
     MIXED;
 
     private static final int MIX = 10;
@@ -23,14 +23,14 @@ public enum Workload {
     private static final int MIX_READS = 3;
 
     /**
-     * How much of it.
+     * The parameters of a workload.
      *
-     * @param callers how many calls may be under way
-     * @param streams the streams that renewals share; those of one node are on its connections
-     * @param leasesPerMessage leases renewed by one message
-     * @param services services that are asked for
-     * @param freshness of the answers
-     * @param seed of everything that is drawn by lot
+     * @param callers the maximum number of calls in flight
+     * @param streams the number of renewal streams, which the callers share and which are spread over the connections
+     * @param leasesPerMessage the number of leases renewed by one message
+     * @param services the number of services to look up
+     * @param freshness the consistency level of lookups
+     * @param seed the random seed
      */
     public record Size(int callers, int streams, int leasesPerMessage, int services, Freshness freshness, long seed) {
         public Size {
@@ -41,7 +41,7 @@ public enum Workload {
         }
     }
 
-    /** How many instances must be registered before the callers can begin: the first of the names. */
+    /** Returns the number of instances that must be registered before the callers of this workload start. */
     public int population(Size size) {
         int read = size.services() * InstanceNames.PER_SERVICE;
         int renewed = size.callers() * size.leasesPerMessage();
@@ -54,10 +54,10 @@ public enum Workload {
     }
 
     /**
-     * Its callers.
+     * Creates the callers of this workload.
      *
-     * @param names the names of the population, and of what is registered from now on
-     * @param leases of the population
+     * @param names the generator that named the initial instances; it also names new registrations
+     * @param leases the lease ids of the initial instances
      */
     public List<Caller> callers(Target target, Size size, InstanceNames names, long[] leases) {
         List<Renewals> streams = new ArrayList<>();

@@ -1,9 +1,9 @@
 /**
- * Load: many callers that wait for nothing but their own answers, on a few connections, and what became of their calls.
+ * The load generator: many asynchronous callers on a few connections, and the statistics of their calls.
  *
- * <p>The generator shares the machine with what it measures, so it is lean: no thread for each caller, requests built once
- * where they can be, callbacks on the threads of the connections. It knows two ways of asking: a closed loop, where a caller
- * asks again when it has its answer, and an open loop, where calls are due at a rate whatever the answers do.
+ * <p>The generator shares the machine with the system under test, so it is lightweight: there is no thread per caller, requests are
+ * prebuilt where possible, and callbacks run on the event loops. It supports closed-loop load, in which a caller sends its next request
+ * after each response, and open-loop load, in which calls are scheduled at a fixed rate regardless of the responses.
  */
 @NullMarked
 package io.serviceregistry.bench.load;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench compare}: the registry beside etcd and Consul. */
+/** {@code registry-bench compare}: benchmarks the registry against etcd and Consul. */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
@@ -147,7 +147,7 @@ public final class CompareCommand implements Callable<Integer> {
             try (Testbed testbed = new Testbed(data, programs, plan, this::say)) {
                 comparisons.addAll(step.getValue().apply(testbed));
             } catch (RuntimeException e) {
-                // The other measures have clusters of their own, so their results are still valid.
+                // Each benchmark has its own clusters, so the results of the others are still valid.
                 e.printStackTrace(spec.commandLine().getErr());
                 warnings.add("FAILED: %s: %s; logs are in %s".formatted(step.getKey(), e.getMessage(), data));
                 exitCode = 1;
@@ -197,7 +197,7 @@ public final class CompareCommand implements Callable<Integer> {
         return System.getenv().getOrDefault("JDK_JAVA_OPTIONS", "");
     }
 
-    /** Prints the conditions of the run, and returns them for the JSON file. */
+    /** Prints the environment, versions and parameters of the run, and returns them for the JSON file. */
     private Map<String, Object> describe(Testbed.Programs programs, Plan plan, Path data, boolean withConsul) {
         Environment environment = Environment.ofMachine(programs.checkout(), data);
         String etcdVersion = Environment.firstLine(List.of(etcd.toString(), "--version"));

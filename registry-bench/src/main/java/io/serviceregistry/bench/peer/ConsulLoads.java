@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** {@link Measure#CONSUL}: the same HTTP requests to Consul and to the registry's Consul API, and the equivalent gRPC calls. */
+/**
+ * Compares the registry with Consul ({@link Measure#CONSUL}). Sends the same HTTP requests to Consul and to the registry's Consul API, and
+ * the equivalent calls to the registry's gRPC API.
+ */
 record ConsulLoads(Plan plan, Driver http, Driver grpc, Driver consul) {
     static final String SETTINGS = "\nconsul: {enabled: true}\n";
 

@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** Three servers of Consul's HTTP API on 127.0.0.1: Consul itself, or registry nodes. */
+/** Three loopback servers that provide Consul's HTTP API: either Consul servers or registry nodes. */
 record ConsulServers(String name, List<ServerProcess> processes, List<Integer> httpPorts) implements Servers {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final long POLL_NANOS = 200_000_000;
 
-    /** Consul's defaults, except that it neither listens nor connects beyond loopback, and has no DNS or WAN port. */
+    /** Consul's default configuration, except that it is restricted to loopback and has no DNS or WAN port. */
     private static final String CONFIG = """
         {
           "node_name": "%s", "data_dir": "%1$s", "server": true, "bootstrap_expect": 3, "log_level": "warn",
@@ -63,7 +63,7 @@ record ConsulServers(String name, List<ServerProcess> processes, List<Integer> h
         return new ConsulServers(registry.name(), registry.processes(), registry.ports("http"));
     }
 
-    /** Waits until every server answers a consistent read. */
+    /** Waits until every server responds to a consistent read. */
     void awaitReady() {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         try (ConsulTarget target = new ConsulTarget(httpPorts, 0)) {

@@ -20,11 +20,11 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Load on Consul's HTTP API. Registrations use the catalog endpoint, which responds after the Raft commit; the agent endpoint of Consul
- * also succeeds if the write has reached no server. Each caller has one HTTP/1.1 connection, without compression.
+ * Generates load on Consul's HTTP API. Registrations use the catalog endpoint, which responds after the Raft commit; Consul's agent
+ * endpoint succeeds even if the write has reached no server. Each caller has one HTTP/1.1 connection, without compression.
  *
- * <p>Callers with the same index share their connection, so only one load may run at a time. That keeps the connections below Consul's
- * default limit for one client address.
+ * <p>Callers with the same index share a connection, so only one load may run at a time. Sharing keeps the number of connections below
+ * Consul's default limit per client address.
  */
 final class ConsulTarget implements Target {
     private static final int HOSTS = 1_000;
@@ -41,7 +41,7 @@ final class ConsulTarget implements Target {
         this.seed = seed;
     }
 
-    /** Returns true if every server answers a consistent read. */
+    /** Returns true if every server responds to a consistent read. */
     boolean isReady() {
         return IntStream.range(0, ports.size())
                 .allMatch(server -> connection(server)
@@ -50,7 +50,7 @@ final class ConsulTarget implements Target {
                         .join());
     }
 
-    /** Reports 0 as the id of each lease, because catalog entries have none. */
+    /** Returns a registering caller that reports 0 as each lease id, because Consul catalog entries have no leases. */
     @Override
     public Caller registering(int index, InstanceNames names, LongConsumer leases) {
         HttpConnection connection = connection(index);
@@ -60,7 +60,7 @@ final class ConsulTarget implements Target {
         });
     }
 
-    /** The host depends on the name alone, so that a repeated name replaces the instance. */
+    /** Returns a catalog registration. The Consul node is derived from the name alone, so a repeated name replaces the instance. */
     private static Request registration(InstanceNames.Name name) {
         String id = name.service() + '-' + name.id();
         int host = Math.floorMod(id.hashCode(), HOSTS);
@@ -102,7 +102,10 @@ final class ConsulTarget implements Target {
                 "GET", "/v1/health/service/" + service + (freshness == Freshness.LOCAL ? "?stale" : "?consistent"), "");
     }
 
-    /** Does not parse the JSON, which would cost the generator more CPU than the response costs a server. */
+    /**
+     * Counts the instances in a response by substring search. Parsing the JSON would cost the load generator more CPU than the response
+     * costs the server.
+     */
     private static int countInstances(String json) {
         int count = 0;
         for (int at = json.indexOf(INSTANCE_MARKER); at >= 0; at = json.indexOf(INSTANCE_MARKER, at + 1)) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** A cluster of three processes with a gRPC API, whose nodes can be killed and restarted. */
+/** A benchmarked cluster of three processes with a gRPC API (the registry or etcd), whose nodes can be killed and restarted. */
 abstract class Contender implements Servers {
     private final Path directory;
     private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
@@ -19,7 +19,6 @@ abstract class Contender implements Servers {
         this.directory = directory;
     }
 
-    /** Returns the ids of the nodes. */
     abstract List<String> ids();
 
     /** Returns the client addresses of the nodes, in the order of {@link #ids}. */
@@ -28,16 +27,17 @@ abstract class Contender implements Servers {
     /** Returns the command that runs a node. */
     abstract List<String> command(String id);
 
-    /** Makes a linearizable read; throws what gRPC throws. */
+    /** Performs a linearizable read. Throws {@code StatusRuntimeException} on failure. */
     abstract void read(Channel channel, Duration deadline);
 
-    /** Returns true if the node behind the channel reports that it is the leader; throws what gRPC throws. */
+    /** Returns true if the node behind the channel reports that it is the leader. Throws {@code StatusRuntimeException} on failure. */
     abstract boolean leads(Channel channel, Duration deadline);
 
     /**
-     * Writes an instance, as the only writer; repeating it with the same number is harmless. Throws what gRPC throws.
+     * Writes an instance. Supports only a single writer, and is idempotent for the same number. Throws {@code StatusRuntimeException} on
+     * failure.
      *
-     * @param number counted up from 1
+     * @param number the sequence number of the write, starting at 1
      */
     abstract void write(Channel channel, long number, Duration deadline);
 
@@ -46,12 +46,12 @@ abstract class Contender implements Servers {
         processes.put(id, ServerProcess.start(id, command(id), directory, log(id)));
     }
 
-    /** Starts all nodes, and returns the seconds until each had answered a linearizable read. */
+    /** Starts all nodes, and returns the seconds until all of them had served a linearizable read. */
     final double startAll() {
         return startAndAwait(ids());
     }
 
-    /** Starts some nodes, and returns the seconds until each had answered a linearizable read. */
+    /** Starts the given nodes, and returns the seconds until all of them had served a linearizable read. */
     final double startAndAwait(List<String> ids) {
         long startNanos = System.nanoTime();
         ids.forEach(this::start);

@@ -9,11 +9,13 @@ import io.serviceregistry.bench.load.Workload;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The connections to one system, and the loads that use them. Every system gets the same loads. */
+/** Holds the connections to one benchmarked system and creates the loads that use them. Every system gets the same loads. */
 final class Driver implements AutoCloseable {
     static final int MANY_CALLERS = 256;
 
-    /** Limits the instances of long loads, so that a faster system does not end up with more data than a slower one. */
+    /**
+     * Maximum number of distinct instances in long-running loads, so that a faster system does not accumulate more data than a slower one.
+     */
     static final int INSTANCES = 16_000;
 
     private static final int SERVICES = 100;
@@ -24,9 +26,9 @@ final class Driver implements AutoCloseable {
     private final Target target;
     private final InstanceNames names;
 
-    /** Creates a driver that registers instances again, with a new lease and address, once there are {@link #INSTANCES}. */
+    /** Creates a factory whose loads re-register existing instances, with a new lease and address, once {@link #INSTANCES} exist. */
     Driver(Testbed testbed, Servers servers) {
-        // The mixed load renews one more instance for each caller.
+        // The mixed load registers one additional instance per caller for its renewals.
         this(testbed, servers, new InstanceNames("service", INSTANCES - MANY_CALLERS));
     }
 
@@ -37,7 +39,7 @@ final class Driver implements AutoCloseable {
         this.names = names;
     }
 
-    /** Registers instances until this driver has made at least {@code count} registrations. */
+    /** Registers instances until the total number of registrations has reached {@code count}. */
     void populate(int count) {
         Population.register(target, names, (int) Math.max(0, count - names.count()));
     }
@@ -56,7 +58,10 @@ final class Driver implements AutoCloseable {
         return series(name, Workload.REGISTER, size(callers, 1, Freshness.LINEARIZABLE), new long[0]);
     }
 
-    /** Returns one caller that uses the three nodes in turn, so that the result does not depend on which node is the leader. */
+    /**
+     * Returns a registration load with one caller that uses the three nodes round-robin, so that the result does not depend on which node
+     * is the leader.
+     */
     Series sequentialRegistrations(String name) {
         List<Caller> nodes = Workload.REGISTER.callers(target, size(3, 1, Freshness.LINEARIZABLE), names, new long[0]);
         AtomicInteger calls = new AtomicInteger();
@@ -65,17 +70,17 @@ final class Driver implements AutoCloseable {
         return new Series(testbed, servers, name, List.of(caller));
     }
 
-    /** Returns lookups of 100 services with ten instances each, chosen at random. */
+    /** Returns a load that looks up random services out of 100, each with ten instances. */
     Series lookups(String name, Freshness freshness) {
         return series(name, Workload.DISCOVER, size(MANY_CALLERS, 1, freshness), new long[0]);
     }
 
-    /** Registers instances that no other load replaces, and returns their leases. */
+    /** Registers instances that no other load replaces, and returns their lease ids. */
     long[] leases(int count) {
         return Population.register(target, new InstanceNames("renewed"), count);
     }
 
-    /** Returns renewals on 256 streams, with {@code messages} in flight. */
+    /** Returns a renewal load on 256 streams, with a total of {@code messages} messages in flight. */
     Series renewals(String name, long[] leases, int messages, int leasesPerMessage) {
         return series(name, Workload.RENEW, size(messages, leasesPerMessage, Freshness.LINEARIZABLE), leases);
     }

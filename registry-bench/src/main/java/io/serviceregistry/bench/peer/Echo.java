@@ -22,9 +22,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The limit of lookups on this machine: three bare gRPC servers that answer each {@code Discover} with the bytes of one real answer. */
+/**
+ * A baseline for the maximum lookup throughput on this machine: three minimal gRPC servers that reply to every {@code Discover} call with
+ * the bytes of one real response.
+ */
 record Echo(List<ServerProcess> processes, List<String> addresses) implements Servers {
-    /** Returns once all answer as the registry does for this service. */
+    /** Starts servers that replay the registry's response for {@code service}, and waits until all of them respond. */
     static Echo of(Testbed testbed, RegistryContender registry, String service) {
         DiscoverRequest request =
                 DiscoverRequest.newBuilder().setService(service).build();
@@ -67,7 +70,7 @@ record Echo(List<ServerProcess> processes, List<String> addresses) implements Se
         return new RegistryTarget(addresses, Pair.CONNECTIONS_PER_NODE, Pair.TTL, seed);
     }
 
-    /** One server: its port, and its answer in Base64. */
+    /** Runs one echo server. The arguments are the port and the Base64-encoded response. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         byte[] answer = Base64.getDecoder().decode(arguments[1]);
         ServerServiceDefinition service = ServerServiceDefinition.builder(DiscoveryServiceGrpc.SERVICE_NAME)
@@ -82,14 +85,15 @@ record Echo(List<ServerProcess> processes, List<String> addresses) implements Se
         NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0])))
                 .directExecutor()
-                .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW) // without pings, as a node
+                // A fixed window disables BDP pings, as on a registry node.
+                .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .addService(service)
                 .build()
                 .start()
                 .awaitTermination();
     }
 
-    /** Sends bytes as they are, and does not look at what comes. */
+    /** A gRPC marshaller that sends raw bytes and discards incoming messages. */
     private static final class Unread implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] bytes) {

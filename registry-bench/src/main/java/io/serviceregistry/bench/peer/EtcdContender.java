@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The etcd of this machine: members with their defaults, each a process on 127.0.0.1, with everything below one directory. */
+/** A cluster of three etcd members with default settings, each a process on 127.0.0.1, with all data below one directory. */
 final class EtcdContender extends Contender {
-    /** Where Debian's package {@code etcd-server} puts it. */
+    /** Path of the etcd executable in Debian's {@code etcd-server} package. */
     static final Path DEBIAN_PROGRAM = Path.of("/usr/bin/etcd");
 
-    /** A member and its ports. */
+    /** An etcd member and its ports. */
     private record Member(String id, int clientPort, int peerPort) {
         String peerUrl() {
             return "http://127.0.0.1:" + peerPort;
@@ -99,7 +99,7 @@ final class EtcdContender extends Contender {
         return status.getLeader() == status.getHeader().getMemberId();
     }
 
-    /** One request each: the lease is granted with the first, which is in the peer's favour. */
+    /** Writes a key with a single request. The lease is granted only once, on the first write, which favours etcd. */
     @Override
     void write(Channel channel, long number, Duration deadline) {
         if (writersLease == 0) {

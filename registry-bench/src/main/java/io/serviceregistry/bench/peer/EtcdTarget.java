@@ -24,9 +24,9 @@ import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 
 /**
- * etcd as a service registry: a registration grants a lease and puts a key attached to it, one after the other, since the key
- * names the lease; a renewal is a message on the keep-alive stream, which names one lease; the instances of a service are the
- * keys below its name. The value is what the registry's instance says of itself, in the same encoding.
+ * Generates load on etcd, used as a service registry. A registration grants a lease and then puts a key attached to it; the two calls are
+ * sequential because the put needs the lease id. A renewal is one message per lease on the keep-alive stream. A lookup reads the keys below
+ * the service's prefix. Values are the registry's instance specifications in the same encoding.
  */
 final class EtcdTarget implements Target {
     private static final String ROOT = "/registry/";
@@ -41,21 +41,21 @@ final class EtcdTarget implements Target {
         this.seed = seed;
     }
 
-    /** The keys of a service's instances. */
+    /** Returns a range request for the keys of a service's instances. */
     static RangeRequest.Builder instancesOf(String service) {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(ROOT + service + '/'))
                 .setRangeEnd(ByteString.copyFromUtf8(ROOT + service + (char) ('/' + 1)));
     }
 
-    /** The keys of all instances. */
+    /** Returns a range request for the keys of all instances. */
     static RangeRequest.Builder all() {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("/registry/"))
                 .setRangeEnd(ByteString.copyFromUtf8("/registry0"));
     }
 
-    /** The write of an instance. */
+    /** Returns a put request for an instance that is attached to the given lease. */
     static PutRequest put(InstanceNames.Name name, long lease) {
         return PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(ROOT + name.service() + '/' + name.id()))

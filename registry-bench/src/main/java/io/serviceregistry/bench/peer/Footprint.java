@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** Measures the memory of nodes, and the time from the start of a killed follower until it answers a linearizable read. */
+/** Measures the memory usage of nodes, and the time from the restart of a killed follower until it serves a linearizable read. */
 final class Footprint {
     private static final double MEBI = 1 << 20;
 
     private Footprint() {}
 
-    /** {@link Measure#FOOTPRINT}. */
+    /** Runs the memory and restart benchmark ({@link Measure#FOOTPRINT}). */
     static List<Comparison> run(Testbed testbed) {
         Pair pair = testbed.startPair();
         int instances = testbed.plan().instances();
@@ -27,7 +27,7 @@ final class Footprint {
             try (Driver driver = new Driver(testbed, contender, new InstanceNames("footprint"))) {
                 driver.populate(instances);
             }
-            // Read now, so that the first system has no more time to return memory than the second.
+            // Measure now, so that the first system does not get more time to release memory than the second.
             contender.awaitQuiet();
             resident.add(sizes(Stream.of(contender), ServerProcess::residentBytes));
         }
@@ -56,7 +56,7 @@ final class Footprint {
                 sizes(pairs.stream().map(Pair::peer), ServerProcess::residentBytes));
     }
 
-    /** Returns a size of each node in MiB, ascending, so that a comparison pairs the nodes by rank. */
+    /** Returns the memory size of each node in MiB, in ascending order, so that a comparison pairs the nodes by rank. */
     private static List<Double> sizes(Stream<Contender> clusters, ToLongFunction<ServerProcess> bytes) {
         return clusters.flatMap(cluster -> cluster.processes().stream())
                 .map(process -> bytes.applyAsLong(process) / MEBI)
@@ -64,7 +64,7 @@ final class Footprint {
                 .toList();
     }
 
-    /** Kills and restarts a follower of each system in turn. */
+    /** Kills and restarts followers, alternating between the two systems, and compares the restart times. */
     static Comparison restarts(Pair pair, Plan plan, int instances) {
         List<Double> registry = new ArrayList<>();
         List<Double> peer = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** The measures that put the same load on warm clusters of the registry and etcd in turn. */
+/** The benchmarks that apply the same load alternately to warmed-up clusters of the registry and etcd. */
 final class Loads {
     private static final int MESSAGES_PER_STREAM = 16;
     private static final int LEASES_PER_BATCH = 100;
@@ -19,8 +19,8 @@ final class Loads {
     private Loads() {}
 
     /**
-     * Runs the generator's code on clusters that are then discarded. Otherwise the generator would be compiled during the first
-     * measure, and slow down the system that comes first. Returns no rows.
+     * Warms up the load generator on throwaway clusters. Otherwise its JIT compilation would slow down the system that is measured first.
+     * Returns no rows.
      */
     static List<Comparison> warmUpGenerator(Testbed testbed) {
         double seconds = testbed.plan().firstWarmUpSeconds();
@@ -34,7 +34,7 @@ final class Loads {
         return List.of();
     }
 
-    /** {@link Measure#REGISTRATIONS}. */
+    /** Runs the registration benchmark ({@link Measure#REGISTRATIONS}). */
     static List<Comparison> registrations(Testbed testbed) {
         Plan plan = testbed.plan();
         Pair pair = testbed.startPair();
@@ -51,7 +51,7 @@ final class Loads {
             List.of(ours, theirs).forEach(driver -> driver.populate(Driver.INSTANCES - MANY_CALLERS));
             rows.add(Footprint.residentMemory(" after the load", List.of(pair)));
             rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(ofRegistrations(64), 64)));
-            // A single caller takes paths that batches have not warmed up.
+            // A single caller uses code paths that the batched loads have not warmed up.
             rows.addAll(compare(
                     plan,
                     plan.firstWarmUpSeconds(),
@@ -69,8 +69,8 @@ final class Loads {
     }
 
     /**
-     * {@link Measure#RENEWALS}: 256 streams. With one lease in each message, 16 messages are in flight on each stream; with 100 leases,
-     * one. The registry commits renewals through a majority once a tick, whereas etcd's leader renews in its memory.
+     * Runs the renewal benchmark ({@link Measure#RENEWALS}) on 256 streams. Each stream has either 16 messages of one lease or one message
+     * of 100 leases in flight. The registry commits renewals to a quorum once per tick, whereas etcd's leader renews leases only in memory.
      */
     static List<Comparison> renewals(Testbed testbed) {
         Pair pair = testbed.startPair();
@@ -89,7 +89,7 @@ final class Loads {
         }
     }
 
-    /** {@link Measure#DISCOVERY}. */
+    /** Runs the lookup benchmark ({@link Measure#DISCOVERY}). */
     static List<Comparison> discovery(Testbed testbed) {
         Plan plan = testbed.plan();
         Pair pair = testbed.startPair();

@@ -13,20 +13,22 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The measures of the first seconds of a cluster. Each pair of figures comes from a new pair of clusters. */
+/**
+ * The startup and idle benchmarks, which measure the first seconds of a cluster. Each pair of samples comes from a new pair of clusters.
+ */
 final class NewClusters {
     private static final int FIRST_SECONDS = 6;
     private static final int IDLE_FROM_SECONDS = 15;
     private static final int IDLE_UNTIL_SECONDS = 35;
 
-    /** Few enough that the last cluster has started before the first one is observed. */
+    /** Maximum number of cluster pairs in the idle benchmark; low enough that all have started before the first is sampled. */
     private static final int MAX_IDLE_PAIRS = 3;
 
     private NewClusters() {}
 
     private record Start(double readySeconds, Series.Run registrations) {}
 
-    /** {@link Measure#STARTUP}. Only one cluster runs at a time. */
+    /** Runs the startup benchmark ({@link Measure#STARTUP}), with only one cluster running at a time. */
     static List<Comparison> startup(Testbed testbed) {
         String name = Loads.ofRegistrations(MANY_CALLERS) + ", first " + FIRST_SECONDS + " s";
         List<Start> registry = new ArrayList<>();
@@ -60,7 +62,7 @@ final class NewClusters {
         }
     }
 
-    /** {@link Measure#IDLE}. The clusters start one after another, and are then observed at the same time. */
+    /** Runs the idle benchmark ({@link Measure#IDLE}). The clusters start one after another and are then sampled concurrently. */
     static List<Comparison> idle(Testbed testbed) {
         List<Pair> pairs = Stream.generate(testbed::newPair)
                 .limit(Math.min(MAX_IDLE_PAIRS, testbed.plan().rounds()))

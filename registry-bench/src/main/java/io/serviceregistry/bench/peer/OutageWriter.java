@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * One writer who makes a write after the other, and each again on the next node until it works: whoever depends on a
- * registry notices an outage like this. Its thread runs from the construction until {@link #close}.
+ * A client that writes sequentially and retries each failed write on the next node, so it observes an outage as an application would. Its
+ * thread runs from construction until {@link #close}.
  */
 final class OutageWriter implements AutoCloseable {
-    /** Above a write's time on a busy machine; a node that sits on a write costs the outage no more than this. */
+    /** Deadline of one attempt. Above the write latency on a busy machine; limits how much a stalled node adds to the measured outage. */
     private static final Duration ATTEMPT = Duration.ofMillis(300);
 
     private static final long PAUSE_NANOS = 10_000_000;
@@ -24,7 +24,7 @@ final class OutageWriter implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    /** A writer whose first write has a number and begins at a node. */
+    /** Starts a writer with the given first sequence number and the index of the first node to try. */
     OutageWriter(Contender contender, long firstNumber, int firstNode) {
         this.contender = contender;
         this.channels = contender.addresses().stream().map(Probe::channel).toList();
@@ -32,7 +32,7 @@ final class OutageWriter implements AutoCloseable {
         thread.start();
     }
 
-    /** When writes worked, in monotonic time, ascending. */
+    /** Returns the monotonic times at which writes were acknowledged, in ascending order. */
     List<Long> workedNanos() {
         synchronized (workedNanos) {
             return List.copyOf(workedNanos);
@@ -60,7 +60,7 @@ final class OutageWriter implements AutoCloseable {
         }
     }
 
-    /** Gives up the write that is under way; any number of times. */
+    /** Stops the writer after its current attempt, without retrying it. Idempotent. */
     @Override
     public void close() {
         closed = true;

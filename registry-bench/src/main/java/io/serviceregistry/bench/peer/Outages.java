@@ -9,8 +9,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * {@link Measure#OUTAGE}: the leader is killed at a random moment, in turn, while one writer writes; the outage is the longest
- * time between two writes that worked, of those that end after the kill.
+ * Measures the write outage after a leader failure ({@link Measure#OUTAGE}). The leader of each system is killed in turn, at a random time,
+ * while one client writes. The outage is the longest gap between consecutive acknowledged writes that ends after the kill.
  */
 final class Outages {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -53,7 +53,10 @@ final class Outages {
                         List.of(longest(peer))));
     }
 
-    /** The p99 of a new leader's first second, beside that of the old one's last. Once, as only the first is elected among warm nodes. */
+    /**
+     * Compares the p99 write latency in a new leader's first second with that in the old leader's last second. Measured once, because only
+     * the first election takes place among fully warmed-up nodes.
+     */
     Comparison firstAnswers() {
         Kill kill = killLeader(pair.registry());
         return new Comparison(
@@ -64,13 +67,13 @@ final class Outages {
                 List.of(kill.p99MillisFrom(kill.atNanos() - NANOS_PER_SECOND)));
     }
 
-    /** When writes worked, one after the other, around the kill of a leader. */
+    /** The acknowledgement times of sequential writes around a leader kill, and the time of the kill. */
     record Kill(List<Long> workedNanos, long atNanos) {
         double outageMillis() {
             return longestGapNanos(workedNanos, atNanos) / 1e6;
         }
 
-        /** The end of the outage. */
+        /** Returns the time of the first acknowledgement after the outage. */
         long resumedNanos() {
             long outage = longestGapNanos(workedNanos, atNanos);
             int i = workedNanos.size() - 1;
@@ -80,7 +83,7 @@ final class Outages {
             return workedNanos.get(i);
         }
 
-        /** Of the writes that began and ended within a second. */
+        /** Returns the p99 latency of the writes that started and completed within one second from the given time. */
         double p99MillisFrom(long nanos) {
             List<Long> within = workedNanos.stream()
                     .filter(at -> at - nanos >= 0 && at - nanos <= NANOS_PER_SECOND)
@@ -104,17 +107,18 @@ final class Outages {
             killedNanos = System.nanoTime();
             contender.process(leader).kill();
             awaitSteady(writer, killedNanos);
-            awaitSteady(writer, System.nanoTime()); // the first of those writes may have been the old leader's last
+            // The first acknowledgement after the kill may have come from the old leader.
+            awaitSteady(writer, System.nanoTime());
             writer.close();
             worked = writer.workedNanos();
         }
-        nextNumber += worked.size() + 1; // the write that was given up may have happened: its number is used
+        nextNumber += worked.size() + 1; // Skips the number of the abandoned write, which may have been applied.
         contender.start(leader);
         probe.awaitReady(leader);
         return new Kill(worked, killedNanos);
     }
 
-    /** Waits until writes have gone on for a second after a moment. */
+    /** Waits until the writes acknowledged after {@code sinceNanos} span more than one second. */
     private static void awaitSteady(OutageWriter writer, long sinceNanos) {
         long deadline = System.nanoTime() + PATIENCE_NANOS;
         while (System.nanoTime() - deadline < 0) {
@@ -133,7 +137,7 @@ final class Outages {
         throw new IllegalStateException("writes do not go on within " + PATIENCE_NANOS / NANOS_PER_SECOND + " s");
     }
 
-    /** The longest time between two neighbours of which the later is after the kill. */
+    /** Returns the longest gap between consecutive acknowledgements that ends after the kill. */
     static long longestGapNanos(List<Long> workedNanos, long killedNanos) {
         long longest = 0;
         for (int i = 1; i < workedNanos.size(); i++) {

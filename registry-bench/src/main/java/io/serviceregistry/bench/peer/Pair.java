@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The registry and etcd, both running, with load on one at a time. The other is idle but not paused, because a paused cluster would hold
- * an election when it resumes.
+ * A registry cluster and an etcd cluster, of which one is under load at a time. The other is idle but not suspended, because a suspended
+ * cluster would hold an election when it resumes.
  *
  * @param say receives progress messages
  */
 record Pair(RegistryContender registry, Contender peer, Consumer<String> say) {
-    /** Enough that one connection is not what is measured. */
+    /** Connections to each node; enough that a single connection is not the bottleneck. */
     static final int CONNECTIONS_PER_NODE = 2;
 
-    /** Longer than any measure, so that no lease expires. */
+    /** Lease TTL; longer than any benchmark, so that no lease expires. */
     static final Duration TTL = Duration.ofHours(1);
 
     /** Returns both clusters, the registry first. */

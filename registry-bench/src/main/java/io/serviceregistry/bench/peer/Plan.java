@@ -1,18 +1,18 @@
 package io.serviceregistry.bench.peer;
 
 /**
- * How much is measured.
+ * The durations, repetitions and sizes of the benchmarks of {@code registry-bench compare}.
  *
- * @param rounds pairs of runs for each figure
- * @param firstWarmUpSeconds the same load before the first round of a figure
- * @param warmUpSeconds load before each run
- * @param measureSeconds each run
- * @param kills leaders killed of each system
- * @param instances what is there when heap and restarts are measured
- * @param restarts of a node of each system
- * @param seed of what is drawn by lot
+ * @param rounds the number of paired runs per metric
+ * @param firstWarmUpSeconds the warm-up before the first round of a metric
+ * @param warmUpSeconds the warm-up before each run
+ * @param measureSeconds the measurement period of each run
+ * @param kills the number of leader kills per system
+ * @param instances the number of instances when memory and restarts are measured
+ * @param restarts the number of follower restarts per system
+ * @param seed the random seed
  * @param further whether the registry is also compared with a new leader, a gRPC echo server and ZooKeeper
- * @param mixedLoadSeconds mixed load before the warm registrations, which are also measured after half of it
+ * @param mixedLoadSeconds the duration of the mixed load; registrations are measured halfway through and after it
  */
 record Plan(
         int rounds,
@@ -25,12 +25,12 @@ record Plan(
         long seed,
         boolean further,
         double mixedLoadSeconds) {
-    /** Less than an hour for all measures. */
+    /** Returns the default plan, which takes less than an hour for all benchmarks. */
     static Plan full(long seed) {
         return new Plan(5, 30, 1, 4, 20, 100_000, 5, seed, true, 60);
     }
 
-    /** About 13 minutes on two cores. */
+    /** Returns the plan for {@code --quick}, which takes about 13 minutes on two cores. */
     static Plan quick(long seed) {
         return new Plan(3, 5, 0.5, 2, 5, 100_000, 3, seed, false, 60);
     }

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** Asks nodes until they answer. One thread uses it. */
+/** Polls the nodes of a benchmarked cluster until they are ready or have a leader. Not thread-safe. */
 final class Probe {
-    /** Above what an answer takes on a busy machine; below what anybody would wait for. */
+    /** Deadline of one poll: short, but above the response time on a busy machine. */
     private static final Duration DEADLINE = Duration.ofSeconds(1);
 
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -26,12 +26,12 @@ final class Probe {
         this.contender = contender;
     }
 
-    /** A connection to a node that says at once when it cannot be made. */
+    /** Returns a channel whose calls fail fast if the node is unreachable. */
     static ManagedChannel channel(String address) {
         return Channels.to(address).build();
     }
 
-    /** Blocks until a linearizable read through the node is answered. */
+    /** Blocks until the node serves a linearizable read. */
     void awaitReady(String id) {
         String address = contender.addresses().get(contender.ids().indexOf(id));
         awaitListening(id, address);
@@ -43,7 +43,10 @@ final class Probe {
         }
     }
 
-    /** Polls with a plain socket, because failing gRPC calls would take CPU from the nodes whose start is timed. */
+    /**
+     * Waits until the node's port is open. Polls with a plain socket, because failing gRPC calls would take CPU from the nodes whose
+     * startup is being timed.
+     */
     private void awaitListening(String id, String address) {
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
         long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -60,7 +63,7 @@ final class Probe {
         }
     }
 
-    /** The node that leads; blocks until one does. */
+    /** Returns the id of the leader, waiting until there is one. */
     String leader() {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (System.nanoTime() - deadline < 0) {
@@ -71,7 +74,7 @@ final class Probe {
                         return contender.ids().get(i);
                     }
                 } catch (StatusRuntimeException e) {
-                    // It says nothing, so it does not say that it leads.
+                    // A node that does not respond is treated as not being the leader.
                 } finally {
                     close(channel);
                 }

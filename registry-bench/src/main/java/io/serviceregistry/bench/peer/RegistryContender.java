@@ -65,8 +65,8 @@ final class RegistryContender extends Contender {
     }
 
     /**
-     * Creates the class archive of a launcher unless it is up to date, as the installation of a package does. Otherwise the first timed
-     * starts would run without it.
+     * Creates the class data sharing (CDS) archive of a launcher unless it is up to date, as installing a package does. Otherwise the first
+     * timed starts would run without it.
      *
      * @return false if the launcher has no archive
      */
@@ -91,7 +91,7 @@ final class RegistryContender extends Contender {
         return directory().resolve(id + ".yaml");
     }
 
-    /** Returns the ports of a key of the member list, such as {@code http}, in the order of {@link #ids}. */
+    /** Returns the nodes' ports for an address key of the member list, such as {@code http}, in the order of {@link #ids}. */
     List<Integer> ports(String protocol) {
         return List.copyOf(portsByProtocol.getOrDefault(protocol, Set.of()));
     }

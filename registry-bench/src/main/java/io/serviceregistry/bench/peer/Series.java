@@ -12,9 +12,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** One closed-loop load on one system, and the results of its runs. */
+/** One closed-loop load on one system, and the results of its repeated runs. */
 final class Series {
-    /** The CPU times are for each acknowledged item. Unlike rates and latencies, they hardly depend on other users of the machine. */
+    /**
+     * The result of one run, with CPU times per acknowledged operation. Unlike throughput and latency, CPU times hardly depend on other
+     * load on the machine.
+     */
     record Run(LoadResult load, double serverCpuMicros, double generatorCpuMicros) {}
 
     private final Testbed testbed;
@@ -30,7 +33,7 @@ final class Series {
         this.callers = callers;
     }
 
-    /** Warms up all series, then measures them {@linkplain #inTurn in turn}. */
+    /** Warms up all series, then measures them {@linkplain #inTurn in interleaved rounds}. */
     static void warmUpAndMeasure(Plan plan, List<Series> all) {
         all.forEach(series -> series.warmUp(plan.firstWarmUpSeconds()));
         inTurn(plan, all);
@@ -89,7 +92,7 @@ final class Series {
         return compare(name, runs, peer.runs);
     }
 
-    /** Returns the rows for rate, latency and CPU time. */
+    /** Returns the comparison rows for throughput, latency and CPU time. */
     static List<Comparison> compare(String name, List<Run> registry, List<Run> peer) {
         record Figure(String suffix, String unit, Better better, Function<Run, Double> value) {}
         return List.of(

@@ -6,18 +6,18 @@ import io.serviceregistry.testkit.ServerProcess;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Three processes that take load. */
+/** A cluster of three server processes that a comparison puts under load. */
 interface Servers extends AutoCloseable {
-    /** Their name in tables. */
+    /** Returns the name of the system for reports. */
     String name();
 
-    /** Those that run now. */
+    /** Returns the most recently started process of each server. */
     List<ServerProcess> processes();
 
-    /** Callers of them, whose leases have a long TTL: what is compared is not expiry. */
+    /** Returns a new load target for this cluster. Its leases have a long TTL, because expiry is not part of the comparison. */
     Target target(long seed);
 
-    /** The processor time of all so far. */
+    /** Returns the total CPU time that the processes have used so far. */
     default long cpuMicros() {
         return processes().stream()
                 .mapToLong(process -> ProcessCpu.micros(process.pid()))
@@ -39,7 +39,7 @@ interface Servers extends AutoCloseable {
         }
     }
 
-    /** Kills what runs. */
+    /** Kills all server processes. */
     @Override
     default void close() {
         ServerProcess.killAll(processes());

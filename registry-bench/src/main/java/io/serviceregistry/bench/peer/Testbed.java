@@ -9,12 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Creates the clusters of one measure, each in a directory of its own, and kills them when it is closed. Not thread-safe. */
+/** Creates the clusters of one benchmark, each in its own directory, and kills them when it is closed. Not thread-safe. */
 final class Testbed implements AutoCloseable {
     /**
-     * The programs that are compared.
+     * The executables of the compared systems.
      *
-     * @param checkout contains the configuration files of the nodes
+     * @param checkout the source checkout, which contains the configuration files of the nodes
      * @param launcher the command of a registry node, without {@code --config}
      */
     record Programs(Path checkout, List<String> launcher, Path etcd, Path consul) {}
@@ -63,7 +63,7 @@ final class Testbed implements AutoCloseable {
         return own(ConsulServers.start(newDirectory("consul"), programs.consul()));
     }
 
-    /** Returns the JVM of peers that are written in Java. Registry nodes get theirs from the launcher. */
+    /** Returns the JVM settings for ZooKeeper and the echo servers. Registry nodes get theirs from the launcher. */
     NodeJava java() {
         return NodeJava.ofCheckout(programs.checkout()).withFlags(List.of("-Xmx1g", "-XX:+UseG1GC"));
     }

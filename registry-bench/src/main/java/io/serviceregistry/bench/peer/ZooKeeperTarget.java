@@ -20,8 +20,9 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * ZooKeeper as a registry: an instance is an ephemeral node below that of its service. A lookup lists these nodes, and reads all in one
- * request. Callers share six sessions, which spares ZooKeeper the write that each real holder's session costs.
+ * Generates load on ZooKeeper, used as a service registry. An instance is an ephemeral znode below the znode of its service. A lookup lists
+ * the children and reads them in one multi request. The callers share six sessions, which saves ZooKeeper the write that each real client's
+ * session would cost.
  */
 final class ZooKeeperTarget implements Target {
     private static final int SESSION_MILLIS = 40_000;
@@ -29,7 +30,7 @@ final class ZooKeeperTarget implements Target {
     private final List<ZooKeeper> sessions = new ArrayList<>();
     private final long seed;
 
-    /** Blocks until all are connected. */
+    /** Opens the sessions and blocks until all are connected. */
     ZooKeeperTarget(List<String> addresses, long seed) {
         this.seed = seed;
         for (int i = 0; i < addresses.size() * Pair.CONNECTIONS_PER_NODE; i++) {
@@ -58,7 +59,8 @@ final class ZooKeeperTarget implements Target {
         return completion -> {
             InstanceNames.Name name = names.next();
             if (name.number() % InstanceNames.PER_SERVICE == 0) {
-                // Ahead of those who need it, so that a service costs one write and few find it missing.
+                // Create parent znodes in advance, so that a service costs one write and few registrations find it
+                // missing.
                 createService(session, names.service(name.number() / InstanceNames.PER_SERVICE + 100));
             }
             register(session, name, leases, completion);
@@ -84,7 +86,7 @@ final class ZooKeeperTarget implements Target {
                 null);
     }
 
-    /** Nobody waits for it: the requests of a session take effect in their order. */
+    /** Creates the znode of a service without waiting for the result, because a session's requests are applied in order. */
     private static void createService(ZooKeeper session, String service) {
         session.create(
                 '/' + service,
@@ -100,7 +102,10 @@ final class ZooKeeperTarget implements Target {
         throw new UnsupportedOperationException("ZooKeeper's client renews its session by itself");
     }
 
-    /** After {@code sync} a read is as fresh as ZooKeeper's can be; its leader asks no majority for it. */
+    /**
+     * Returns a lookup caller that calls {@code sync} before each non-local read. That is ZooKeeper's strongest read, although its leader
+     * does not confirm leadership with a quorum.
+     */
     @Override
     public Caller discovering(int index, InstanceNames names, int services, Freshness freshness) {
         ZooKeeper session = sessions.get(index % sessions.size());

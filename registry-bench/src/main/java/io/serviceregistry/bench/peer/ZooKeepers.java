@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Three servers of Debian's package {@code libzookeeper-java}, with its defaults: it forces each write at a majority too. */
+/**
+ * Three ZooKeeper servers from Debian's {@code libzookeeper-java} package, with default settings. Like the registry, ZooKeeper fsyncs each
+ * write on a quorum.
+ */
 record ZooKeepers(List<ServerProcess> processes, List<String> addresses) implements Servers {
     static final Path PROGRAM = Path.of("/usr/share/java/zookeeper.jar");
     private static final String CONFIG = """

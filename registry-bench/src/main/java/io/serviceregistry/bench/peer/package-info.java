@@ -1,8 +1,8 @@
 /**
- * The registry and a peer side by side: three processes each on one machine, the same client stack, the same job, measured in
- * turn.
+ * Benchmarks that compare the registry with other systems. Each system runs as three processes on one machine, and they are measured
+ * alternately with the same client stack and workload.
  *
- * <p>The main peer is etcd, for which a registration is a lease and a key attached to it. Consul is compared through its HTTP API.
+ * <p>The main baseline is etcd, where a registration is a lease with an attached key. Consul is compared through its HTTP API.
  */
 @NullMarked
 package io.serviceregistry.bench.peer;

@@ -15,9 +15,9 @@ import jdk.jfr.consumer.RecordedThread;
 import jdk.jfr.consumer.RecordingFile;
 
 /**
- * The sums of a recording: how often a running thread was seen in a place, and how much was allocated there.
+ * Aggregates the CPU and allocation samples of a Flight Recorder (JFR) recording by thread, method and class.
  *
- * <p>Samples are of threads that run Java code; time in the kernel, in the collector and in the compiler is not among them.
+ * <p>CPU samples cover only threads that run Java code, not time in the kernel, the garbage collector or the JIT compiler.
  */
 final class Profile {
     private static final String OWN = "io.serviceregistry.";
@@ -26,7 +26,7 @@ final class Profile {
 
     private Profile() {}
 
-    /** Reads a recording. */
+    /** Reads and aggregates a JFR file. */
     static Profile of(Path recording) {
         Profile profile = new Profile();
         try (RecordingFile file = new RecordingFile(recording)) {
@@ -60,7 +60,7 @@ final class Profile {
                 add("allocation by class", event.getClass("objectClass").getName(), weight);
             }
             default -> {
-                // Nothing that is summed up.
+                // Other event types are ignored.
             }
         }
     }
@@ -69,7 +69,7 @@ final class Profile {
         sums.computeIfAbsent(table, unused -> new LinkedHashMap<>()).merge(place, weight, Long::sum);
     }
 
-    /** The innermost frame that is ours; without one, the package of the outermost library that is not the JDK's. */
+    /** Returns the innermost method of this project in a stack trace, or else the package of the innermost non-JDK library. */
     private static String own(List<RecordedFrame> frames) {
         for (RecordedFrame frame : frames) {
             if (name(frame).startsWith(OWN) && !name(frame).startsWith(OWN + "proto.")) {
@@ -94,12 +94,12 @@ final class Profile {
         return frame.getMethod().getType().getName() + '.' + frame.getMethod().getName();
     }
 
-    /** Threads of one kind differ in their numbers. */
+    /** Returns a thread name with its numbers masked, so that the threads of one pool are grouped together. */
     private static String group(String thread) {
         return thread.replaceAll("[0-9a-f]{8,}", "#").replaceAll("\\d+", "#");
     }
 
-    /** The largest of each sum, with their shares. */
+    /** Returns the top {@code rows} entries of each aggregation, with their percentages. */
     String text(int rows) {
         return sums.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())

@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench profile}: what the nodes of a cluster of three do under a load. */
+/** {@code registry-bench profile}: profiles the three nodes of a cluster under load with Flight Recorder. */
 @Command(
         name = "profile",
         mixinStandardHelpOptions = true,

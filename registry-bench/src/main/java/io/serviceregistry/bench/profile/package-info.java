@@ -1,4 +1,4 @@
-/** Where a node's time and memory go while it is under load: recordings by the JDK's Flight Recorder, and their sums. */
+/** CPU and allocation profiles of nodes under load, recorded with JDK Flight Recorder and summarized as text. */
 @NullMarked
 package io.serviceregistry.bench.profile;
 

@@ -5,22 +5,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One figure of two systems, measured in pairs: each pair one after the other, so that what the machine does meanwhile
- * befalls both. Only the ratio within a pair means something on a machine that others share; the figures themselves move
- * several-fold within a day.
+ * One metric of the registry and of another system, measured in pairs of back-to-back runs so that background load on the machine affects
+ * both. On a shared machine only the ratio within a pair is meaningful; the absolute values vary several-fold within a day.
  *
- * @param name what was measured
- * @param unit its unit
- * @param better which way is better
- * @param registry the registry's figure of each pair
- * @param peer the peer's figure of each pair
+ * @param name the name of the metric
+ * @param better whether higher or lower values are better
+ * @param registry the registry's value in each pair
+ * @param peer the other system's value in each pair
  */
 public record Comparison(String name, String unit, Better better, List<Double> registry, List<Double> peer) {
-    /** Which way is better. */
+    /** Whether higher or lower values of a metric are better. */
     public enum Better {
-        /** Rates. */
+        /** Higher is better, as for throughput. */
         MORE,
-        /** Times and sizes. */
+        /** Lower is better, as for latency and memory. */
         LESS
     }
 
@@ -33,7 +31,7 @@ public record Comparison(String name, String unit, Better better, List<Double> r
         }
     }
 
-    /** How many times better the registry is than the peer, for each pair: above 1 it is better. */
+    /** Returns the ratio of each pair, oriented so that a value above 1 means that the registry is better. */
     public List<Double> advantages() {
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < registry.size(); i++) {
@@ -42,12 +40,12 @@ public record Comparison(String name, String unit, Better better, List<Double> r
         return ratios;
     }
 
-    /** The median of the pairs' ratios. */
+    /** Returns the median of the per-pair ratios. */
     public double advantage() {
         return median(advantages());
     }
 
-    /** The middle value, or the mean of the middle two. */
+    /** Returns the middle value, or the mean of the two middle values if the count is even. */
     public static double median(List<Double> values) {
         double[] sorted =
                 values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
@@ -58,12 +56,12 @@ public record Comparison(String name, String unit, Better better, List<Double> r
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** A table of comparisons: medians, the median of the ratios, and the worst and best ratio. */
+    /** Returns a table with each system's median, the median ratio, and the lowest and highest ratio of each comparison. */
     public static Table table(List<Comparison> comparisons, String peerName) {
         return table(comparisons, "registry", peerName);
     }
 
-    /** The same of a registry in two conditions. */
+    /** Returns a comparison table with custom headers for both columns, such as two configurations of the registry. */
     public static Table table(List<Comparison> comparisons, String name, String peerName) {
         Table table = new Table("measure", "unit", name, peerName, "ratio", "from", "to", "pairs");
         for (Comparison comparison : comparisons) {

@@ -11,20 +11,20 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * What figures depend on that is not in them.
+ * The machine and software on which a benchmark ran, reported with its results.
  *
- * @param date when, in UTC
- * @param commit of the checkout, with a mark if files are changed; empty if it is not one
- * @param cores processors of the machine
- * @param loadAverage of the last minute, before anything was started
+ * @param date the time of the run, in UTC
+ * @param commit the output of {@code git describe --dirty}, or empty if there is no Git checkout
+ * @param cores the number of available processors
+ * @param loadAverage the one-minute load average before any process was started
  * @param system the operating system
- * @param jdk the Java that runs load and nodes
- * @param fileSystem where the data is
+ * @param jdk the JVM that runs the load generator and the nodes
+ * @param fileSystem the file system type of the data directory
  */
 public record Environment(
         String date, String commit, int cores, double loadAverage, String system, String jdk, String fileSystem) {
 
-    /** Of this machine now. */
+    /** Returns the current environment of this machine. */
     public static Environment ofMachine(Path checkout, Path data) {
         try {
             return new Environment(
@@ -40,7 +40,7 @@ public record Environment(
         }
     }
 
-    /** The first line that a program says; empty if there is no such program. */
+    /** Runs a command and returns the first line of its output, or an empty string if it cannot be started. */
     public static String firstLine(List<String> command) {
         try {
             Process process = new ProcessBuilder(command)
@@ -53,7 +53,7 @@ public record Environment(
         }
     }
 
-    /** Some lines for people. */
+    /** Returns a human-readable one-line summary. */
     public String text() {
         return "%s, commit %s, %d cores, load average %s, %s, %s, data on %s%n"
                 .formatted(date, commit, cores, Table.number(loadAverage), system, jdk, fileSystem);

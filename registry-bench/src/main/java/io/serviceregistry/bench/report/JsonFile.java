@@ -8,13 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Results for programs. */
+/** Writes benchmark results as JSON. */
 public final class JsonFile {
     private static final ObjectMapper MAPPER = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
     private JsonFile() {}
 
-    /** A value as JSON; records, lists and maps are what it is meant for. */
+    /** Returns a record, list or map as indented JSON. */
     public static String text(Object value) {
         try {
             return MAPPER.writeValueAsString(value) + '\n';
@@ -23,7 +23,7 @@ public final class JsonFile {
         }
     }
 
-    /** Writes a value to a file, whole or not at all as far as a crash of this program goes. */
+    /** Writes a value to a temporary file and renames it, so that a crash of this process leaves no partial result. Does not fsync. */
     public static void write(Path file, Object value) {
         try {
             Path partial = file.resolveSibling(file.getFileName() + ".partial");

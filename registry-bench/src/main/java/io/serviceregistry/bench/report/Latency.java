@@ -3,9 +3,9 @@ package io.serviceregistry.bench.report;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SynchronizedHistogram;
 
-/** How long one thing took, each time it happened. Thread-safe. */
+/** A named histogram of the latencies of one operation. Thread-safe. */
 public final class Latency {
-    /** Longer times are counted as this long; calls have deadlines that are shorter. */
+    /** Upper limit of the histogram, above any call deadline; higher latencies are recorded as this value. */
     private static final long MAX_NANOS = 120_000_000_000L;
 
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -14,28 +14,19 @@ public final class Latency {
     private final String name;
     private final Histogram nanos = new SynchronizedHistogram(1, MAX_NANOS, SIGNIFICANT_DIGITS);
 
-    /**
-     * What it came to.
-     *
-     * @param name what took so long
-     * @param count how often it was measured
-     * @param p50Millis half of them took no longer
-     * @param p99Millis all but a hundredth took no longer
-     * @param maxMillis the longest
-     */
+    /** The sample count, median, 99th percentile and maximum of a latency histogram. */
     public record Figures(String name, long count, double p50Millis, double p99Millis, double maxMillis) {}
 
-    /** Nothing has happened yet. */
     public Latency(String name) {
         this.name = name;
     }
 
-    /** It happened once more. */
+    /** Records one sample, clamped to the range of the histogram. */
     public void took(long tookNanos) {
         nanos.recordValue(Math.max(1, Math.min(tookNanos, MAX_NANOS)));
     }
 
-    /** All that was measured so far. */
+    /** Returns a summary of all samples so far. */
     public Figures figures() {
         return new Figures(name, nanos.getTotalCount(), millis(50), millis(99), millis(100));
     }
@@ -44,7 +35,7 @@ public final class Latency {
         return nanos.getValueAtPercentile(percentile) / NANOS_PER_MILLI;
     }
 
-    /** Puts it into a table of measures, units and figures. */
+    /** Adds rows for p50, p99 and the maximum to a table whose columns are name, unit and value. */
     public void addTo(Table table) {
         table.row(name + ", p50", "ms", Table.number(millis(50)));
         table.row(name + ", p99", "ms", Table.number(millis(99)));

@@ -4,18 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Rows under a header, the first column to the left, the others to the right. */
+/** A plain-text table with a header row. The first column is left-aligned and the others are right-aligned. */
 public final class Table {
     private static final String GAP = "  ";
 
     private final List<List<String>> rows = new ArrayList<>();
 
-    /** A table with these headers and no rows. */
     public Table(String... headers) {
         rows.add(List.of(headers));
     }
 
-    /** One more row; as many cells as there are headers. */
+    /** Appends a row, which must have one cell per header. */
     public void row(String... cells) {
         if (cells.length != rows.get(0).size()) {
             throw new IllegalArgumentException(
@@ -24,7 +23,7 @@ public final class Table {
         rows.add(List.of(cells));
     }
 
-    /** A number as people read it: grouped from a thousand on, else with as many decimals as make three digits. */
+    /** Formats a number with two decimals below 10, one below 100, and otherwise none, with thousands separators. NaN becomes "-". */
     public static String number(double value) {
         if (Double.isNaN(value)) {
             return "-";
@@ -36,7 +35,7 @@ public final class Table {
         return String.format(Locale.ROOT, size >= 9.995 ? "%.1f" : "%.2f", value);
     }
 
-    /** The lines, without spaces at their ends. */
+    /** Returns the formatted table, without trailing spaces. */
     @Override
     public String toString() {
         int[] widths = new int[rows.get(0).size()];

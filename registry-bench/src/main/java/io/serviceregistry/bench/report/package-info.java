@@ -1,6 +1,6 @@
 /**
- * What figures come to, and how they are shown: tables for people, JSON for programs, ratios of pairs. Pure but for the class
- * that describes the machine.
+ * Summaries and output of benchmark results: text tables, JSON, latency histograms and paired comparisons. Only the JSON writer and the
+ * description of the machine perform I/O.
  */
 @NullMarked
 package io.serviceregistry.bench.report;

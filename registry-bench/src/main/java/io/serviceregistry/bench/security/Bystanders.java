@@ -16,13 +16,17 @@ import java.util.LongSummaryStatistics;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What callers who keep to the rules notice, on all nodes, while another one breaks them at the leader. */
+/** Measures the latency of well-behaved clients on all nodes while another client exceeds a limit on the leader. */
 final class Bystanders {
     private static final int TIMES_THE_BUDGET = 10;
     private static final int LEASES = 50;
     private static final Duration TTL = Duration.ofSeconds(3);
 
-    /** @param heard says what became of its calls, in these runs */
+    /**
+     * The traffic of a client that may disturb the others.
+     *
+     * @param heard summarizes the outcomes of that client's calls in the given runs
+     */
     private record Nuisance(String name, List<Traffic> traffic, Function<Stream<LoadResult>, Object> heard) {}
 
     private final Trial trial;
@@ -37,7 +41,10 @@ final class Bystanders {
         this.leader = cluster.status("n1").getHeader().getLeaderId();
     }
 
-    /** Beside a caller who asks for ten times his budget of each kind, and heeds no refusal; and beside what he may ask anyway. */
+    /**
+     * Measures the effect of a client that sends exactly its rate limit for each kind of call, and of one that sends ten times as much and
+     * ignores rejections.
+     */
     static void besideAGreedyCaller(Trial trial) {
         String budgets = "budget: {reads: %1$s, writes: %1$s, renewals: %1$s}\n".formatted(trial.budget());
         try (RegistryCluster cluster =
@@ -61,7 +68,7 @@ final class Bystanders {
         }
     }
 
-    /** Beside each {@link Excess}. Open and in plaintext, so that nothing but the limit refuses it. */
+    /** Measures the effect of each {@link Excess}. TLS and access control are off, so that only the limit can reject the traffic. */
     static void besideExcesses(Trial trial) {
         try (RegistryCluster cluster = trial.cluster("limits", Excess.SETTINGS).withHttp()) {
             Bystanders bystanders = new Bystanders(trial, cluster);
@@ -111,7 +118,11 @@ final class Bystanders {
         return results;
     }
 
-    /** @param runs by condition, round and traffic; the condition without a nuisance and the bystanders' traffic come first */
+    /**
+     * Prints the outcomes of all calls, and the p99 latency of the well-behaved clients with and without each disturbance.
+     *
+     * @param runs indexed by condition, round and traffic; the undisturbed condition and the well-behaved traffic come first
+     */
     private void report(List<Traffic> own, List<Nuisance> nuisances, List<List<List<LoadResult>>> runs) {
         List<Comparison> comparisons = new ArrayList<>();
         for (int i = 0; i < nuisances.size(); i++) {

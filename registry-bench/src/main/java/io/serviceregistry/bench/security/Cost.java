@@ -14,7 +14,10 @@ import io.serviceregistry.bench.report.Comparison.Better;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What TLS and rights cost: three clusters, one of them under a closed loop at a time. The loads are those of {@code compare}. */
+/**
+ * Measures the throughput cost of TLS and access control on three clusters, with closed-loop load on one at a time. The workloads are those
+ * of {@code registry-bench compare}.
+ */
 final class Cost {
     private record Job(String name, Workload workload, int callers, Freshness freshness) {
         List<Caller> on(Target target) {
@@ -24,7 +27,7 @@ final class Cost {
         }
     }
 
-    /** Registrations come last: they leave the clusters of different sizes. */
+    /** The workloads, in order. Registrations run last because they leave the clusters with different numbers of instances. */
     private static final List<Job> JOBS = List.of(
             new Job("local reads", Workload.DISCOVER, 256, Freshness.LOCAL),
             new Job("linearizable reads", Workload.DISCOVER, 256, Freshness.LINEARIZABLE),

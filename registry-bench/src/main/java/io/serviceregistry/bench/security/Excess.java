@@ -3,26 +3,26 @@ package io.serviceregistry.bench.security;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
-/** The ways past the limits of a port: what is sent over one connection, and how many such connections begin in a second. */
+/** The ways in which a test client exceeds a port's limits: the bytes sent on one connection, and the connections opened per second. */
 enum Excess {
-    /** Those that are served stay for a second, so twice as many come as there is room for. */
+    /** Opens twice as many connections as the limit allows, since each accepted connection stays open for a second. */
     MANY_CONNECTIONS(100, () -> http("GET /v1/namespaces", "\r\n")),
-    /** A connection may have 1,000. */
+    /** Exceeds the limit of 1,000 concurrent HTTP/2 streams per connection. */
     MANY_STREAMS(2, () -> Http2.calls(1_100, false)),
-    /** A connection may have 50,000 in ten seconds. */
+    /** Exceeds the limit of 50,000 HTTP/2 stream resets per connection in ten seconds. */
     MANY_RESETS(0.4, () -> Http2.calls(55_000, true)),
     LARGE_HEADERS(50, () -> http("GET /v1/namespaces", "padding: " + "x".repeat(64 << 10) + "\r\n\r\n")),
     LARGE_BODIES(10, () -> json(" ".repeat(2 << 20) + "{}")),
     DEEP_JSON(50, () -> json("{\"instance\":".repeat(2_000) + "{}" + "}".repeat(2_000))),
-    /** They never end, and a node waits for 20 s: so these connections outlast their run. */
+    /** Never completes the request headers. A node waits 20 s for them, so these connections outlast their run. */
     SLOW_HEADERS(50, () -> http("GET /v1/namespaces", "padding: x"));
 
-    /** The other limits are the defaults. */
+    /** Node settings for the limit benchmark. All other limits have their default values. */
     static final String SETTINGS = "limits: {max-connections-per-address: 50}\n";
 
     final double perSecond;
 
-    @SuppressWarnings("ImmutableEnumChecker") // a function of nothing
+    @SuppressWarnings("ImmutableEnumChecker") // The suppliers are stateless.
     final Supplier<byte[]> bytes;
 
     Excess(double perSecond, Supplier<byte[]> bytes) {
@@ -30,7 +30,7 @@ enum Excess {
         this.bytes = bytes;
     }
 
-    /** Otherwise it goes to the HTTP port, by HTTP/1.1. */
+    /** Returns true if the bytes are sent to the gRPC port, and false if they are sent to the HTTP port as HTTP/1.1. */
     boolean isGrpc() {
         return this == MANY_STREAMS || this == MANY_RESETS;
     }

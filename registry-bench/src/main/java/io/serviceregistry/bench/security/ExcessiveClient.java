@@ -24,9 +24,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Commits an excess at a node of a run's own cluster, a connection for each call, and notes what the node says, and how soon. */
+/**
+ * A client that exceeds one limit of a node in the benchmark's own cluster, with a new connection for each call. Records the node's
+ * responses and their latencies.
+ */
 final class ExcessiveClient implements Caller {
-    private static final int PATIENCE_MILLIS = 35_000; // longer than a node waits for any request
+    private static final int PATIENCE_MILLIS = 35_000; // Longer than any request timeout of a node.
     private static final String SERVED = "HTTP/1.1 200";
 
     private final Excess excess;
@@ -58,7 +61,7 @@ final class ExcessiveClient implements Caller {
         var unused = awaited.whenCompleteAsync((done, failure) -> completion.succeeded(1), threads);
     }
 
-    /** Waits for the last answer. */
+    /** Waits for all attempts, and returns the count and maximum latency of each kind of response. */
     String answers() {
         attempts.forEach(CompletableFuture::join);
         return answers.values().stream()
@@ -87,7 +90,7 @@ final class ExcessiveClient implements Caller {
         try {
             socket.getOutputStream().write(bytes);
         } catch (IOException e) {
-            // A node need not read to the end what it refuses.
+            // A node may close the connection before it has read all of a rejected request.
         }
     }
 

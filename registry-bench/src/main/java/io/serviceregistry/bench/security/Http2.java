@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Frames of HTTP/2 by hand: gRPC's client keeps to the limits that a server announces. */
+/** Encodes and decodes raw HTTP/2 frames. The gRPC client cannot exceed a server's limits because it respects the advertised settings. */
 final class Http2 {
     private static final int HEAD_BYTES = 9;
 
@@ -23,7 +23,7 @@ final class Http2 {
 
     private Http2() {}
 
-    /** A connection that begins so many calls, and resets each at once or leaves it open. */
+    /** Returns the bytes of a connection that opens {@code count} streams, and resets each immediately if {@code reset} is true. */
     static byte[] calls(int count, boolean reset) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
@@ -39,14 +39,14 @@ final class Http2 {
         return out.toByteArray();
     }
 
-    /** Reads until the server ends a stream or the connection; the name of its error. */
+    /** Reads frames until a GOAWAY or RST_STREAM arrives, and returns the name of its error code. */
     static String refusal(DataInputStream in) throws IOException {
         while (true) {
             int lengthAndType = in.readInt();
             in.skipNBytes(HEAD_BYTES - Integer.BYTES);
             byte type = (byte) lengthAndType;
             if (type == Http2FrameTypes.GO_AWAY || type == Http2FrameTypes.RST_STREAM) {
-                in.skipNBytes(type == Http2FrameTypes.GO_AWAY ? Integer.BYTES : 0); // the last stream
+                in.skipNBytes(type == Http2FrameTypes.GO_AWAY ? Integer.BYTES : 0); // Skips the last stream id.
                 return String.valueOf(Http2Error.valueOf(in.readInt()));
             }
             in.skipNBytes(lengthAndType >>> Byte.SIZE);
@@ -62,7 +62,7 @@ final class Http2 {
                 .array();
     }
 
-    /** A literal of HPACK that is not indexed; name and value are shorter than 127. */
+    /** Encodes an HPACK literal header field without indexing. The name and value must be shorter than 127 bytes. */
     private static String header(String name, String value) {
         return "\0" + (char) name.length() + name + (char) value.length() + value;
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench security}. */
+/** {@code registry-bench security}: measures the cost of TLS and access control, and how well limits isolate clients. */
 @Command(
         name = "security",
         mixinStandardHelpOptions = true,
@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
             "Starts clusters of its own on loopback. Shows medians and ratios of runs that take turns, and judges nothing."
         })
 public final class SecurityCommand implements Callable<Integer> {
-    /** A caller begins by registering two services. */
+    /** Lowest usable rate limit, because a client starts by registering the instances of two services. */
     private static final int LEAST_BUDGET = 2 * InstanceNames.PER_SERVICE;
 
     enum Part {

@@ -17,15 +17,16 @@ import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Callers in an open loop. */
+/** A named group of callers and the rate of their open-loop load. */
 record Traffic(String name, List<Caller> callers, double perSecond) {
-    /** So many that none is waited for, though each rests after a refusal. */
+    /** Number of callers; enough that no call waits for a free caller, even though callers back off after a rejection. */
     static final int CALLERS = 256;
 
-    /** Reads, renewals and registrations, each at this rate, of services that begin with the name. */
+    /** Returns lookup, renewal and registration traffic, each at the given rate, for services whose names start with {@code name}. */
     static List<Traffic> ofEachKind(Target target, String name, double perSecond) {
         InstanceNames names = new InstanceNames(name);
-        long[] few = Population.register(target, names, InstanceNames.PER_SERVICE); // within a small budget
+        // Few enough to fit a low rate limit.
+        long[] few = Population.register(target, names, InstanceNames.PER_SERVICE);
         long[] leases =
                 IntStream.range(0, CALLERS).mapToLong(i -> few[i % few.length]).toArray();
         Workload.Size size = new Workload.Size(CALLERS, 12, 1, 1, Freshness.LINEARIZABLE, 1);
@@ -35,7 +36,7 @@ record Traffic(String name, List<Caller> callers, double perSecond) {
                 .toList();
     }
 
-    /** Runs all at the same time; the results are in their order. */
+    /** Runs all loads concurrently and returns their results in the same order. */
     static List<LoadResult> together(List<Traffic> all, Phases phases) {
         Executor threads =
                 loop -> BackgroundThreads.named("traffic").newThread(loop).start();

@@ -18,12 +18,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Where and for how long a part measures.
+ * The settings that all parts of the security benchmark share, and methods to start clusters and run loads with them.
  *
- * @param warmUpSeconds before the first round, for all conditions together
- * @param seconds measured in each run
- * @param budget calls of each kind a second, for a caller at a node; bystanders use half of it
- * @param say takes lines for people
+ * @param warmUpSeconds the total warm-up before the first round, divided among the conditions
+ * @param seconds the measurement period of each run
+ * @param budget the rate limit in calls per second, for each kind of call, client and node; well-behaved clients use half of it
+ * @param say receives the lines of the report
  */
 record Trial(
         NodeJava java,
@@ -33,7 +33,7 @@ record Trial(
         double seconds,
         int budget,
         Consumer<String> say) {
-    /** Longer than any part: no lease lapses and no connection ends for its age. */
+    /** Lease TTL and maximum connection age; longer than any part of the benchmark, so that neither is reached. */
     static final Duration LONG = Duration.ofHours(1);
 
     private static final double SETTLE_SECONDS = 0.5;
@@ -42,7 +42,7 @@ record Trial(
         return new RegistryCluster(3, directory.resolve(name), java, settings);
     }
 
-    /** Starts a cluster, and waits until it serves its load. */
+    /** Starts a cluster, waits until all nodes respond, and authorizes the load generator. */
     static void start(RegistryCluster cluster) {
         cluster.start();
         cluster.ids().forEach(cluster::status);
@@ -53,7 +53,7 @@ record Trial(
         return new RegistryTarget(addresses, credentials, 2, LONG, Duration.ZERO, 1);
     }
 
-    /** Warms up, then runs the conditions in turn, each round beginning with another; the results of each condition. */
+    /** Warms up, then runs each condition once per round, rotating the order between rounds. Returns the results by condition. */
     <C, R> List<List<R>> inTurn(List<C> conditions, BiFunction<C, Phases, R> run) {
         List<List<R>> results = new ArrayList<>();
         for (C condition : conditions) {
@@ -69,7 +69,7 @@ record Trial(
         return results;
     }
 
-    /** How the calls of runs ended. */
+    /** Returns the number of successful operations under "served", and the number of failed calls under each error reason. */
     static Map<String, Long> outcomes(Stream<LoadResult> runs) {
         Map<String, Long> outcomes = new TreeMap<>();
         runs.forEach(run -> {

@@ -1,6 +1,6 @@
 /**
- * What security costs, and what it spares other callers. Every figure is a ratio of runs that take turns, on clusters that are
- * started here, on loopback. Nothing in this package can be aimed at another address.
+ * Benchmarks of the cost of TLS and access control, and of how well limits protect other clients. Results are ratios of interleaved runs on
+ * clusters that this package starts on loopback. It cannot be pointed at any other address.
  */
 @NullMarked
 package io.serviceregistry.bench.security;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench size}: what very many instances take. */
+/** {@code registry-bench size}: measures memory, snapshots and recovery times with a very large number of instances. */
 @Command(
         name = "size",
         mixinStandardHelpOptions = true,
@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
             "of them, a restart, and the time until a blank node has caught up. The nodes and this program share the machine."
         })
 public final class SizeCommand implements Callable<Integer> {
-    /** So that one comes while the writer writes, however few entries that makes. */
+    /** Sets a snapshot interval, so that a snapshot is taken during the write load even if it produces few log entries. */
     private static final String SETTINGS = "raft:\n  snapshot-interval: 60s\n";
 
     @Option(names = "--instances", defaultValue = "1000000", description = "Registered (${DEFAULT-VALUE}).")
@@ -55,7 +55,7 @@ public final class SizeCommand implements Callable<Integer> {
                         "-Xms" + heap,
                         "-Xmx" + heap,
                         "-XX:+UseG1GC",
-                        "-XX:MaxGCPauseMillis=50", // as the systemd unit and the container image have it
+                        "-XX:MaxGCPauseMillis=50", // Same as in the systemd unit and the container image.
                         "-XX:+ExitOnOutOfMemoryError"));
         try (RegistryCluster cluster = new RegistryCluster(3, data, java, SETTINGS);
                 RegistryClient client = RegistryClient.builder()

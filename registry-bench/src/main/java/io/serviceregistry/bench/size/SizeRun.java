@@ -30,11 +30,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Registers very many instances with three nodes, and measures one thing after the other. */
+/**
+ * Registers a very large number of instances on three nodes, then measures renewals, heap usage, a snapshot, a restart and the replacement
+ * of a node.
+ */
 final class SizeRun {
     static final String PREFIX = "size";
 
-    /** Those whose first instances the writer changes in turn. */
+    /** Number of services whose first instance the write load updates round-robin. */
     static final int WRITTEN_SERVICES = 10_000;
 
     private static final int CONNECTIONS_PER_NODE = 2;
@@ -83,7 +86,7 @@ final class SizeRun {
         }
     }
 
-    /** Each lease every ten seconds, a hundred in a message; one round to warm up, one that counts. */
+    /** Renews each lease every ten seconds, 100 per message. Runs one round to warm up and measures the second. */
     private void renew(RegistryTarget target, long[] leases) {
         int perMessage = Math.min(100, leases.length);
         int messages = leases.length / perMessage;
@@ -110,7 +113,7 @@ final class SizeRun {
         try (SteadyWriter writer = new SteadyWriter(client, perSecond)) {
             Written written = new SnapshotFolder(data.resolve(leader())).awaitNext();
             long length = written.endedNanos() - written.beganNanos();
-            LockSupport.parkNanos(Duration.ofSeconds(2).toNanos()); // for the answers of the last ones
+            LockSupport.parkNanos(Duration.ofSeconds(2).toNanos()); // Waits for the responses to the last updates.
             row("snapshot of the leader", "MiB", written.bytes() / MEBI);
             row("written in", "s", written.seconds());
             changes("while it was written", writer.between(written.beganNanos(), written.endedNanos()));

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** The snapshots of a node as an onlooker sees them. */
+/** Times a node's snapshots from outside the process by polling its data directory. */
 final class SnapshotFolder {
     private static final long LOOK_AGAIN_NANOS = 2_000_000;
     private static final long PATIENCE_NANOS = 300_000_000_000L;
@@ -21,14 +21,14 @@ final class SnapshotFolder {
         this.dataDirectory = dataDirectory;
     }
 
-    /** A snapshot that was written: from when to when, and how large it is. */
+    /** The start time, end time and file size of a completed snapshot. */
     record Written(long beganNanos, long endedNanos, long bytes) {
         double seconds() {
             return (endedNanos - beganNanos) / 1e9;
         }
     }
 
-    /** Blocks until the next snapshot has been written from beginning to end. */
+    /** Blocks until a new snapshot has been started and completed, and returns its times and size. */
     Written awaitNext() {
         await(() -> !isWriting());
         await(this::isWriting);

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Changes one instance after another at a steady rate, whatever the answers do, and remembers what each change took from when it
- * was due. Its own thread writes until it is closed.
+ * Updates instances at a fixed rate without waiting for responses, and records the latency of each update from its scheduled time. Runs on
+ * its own thread until it is closed.
  */
 final class SteadyWriter implements AutoCloseable {
-    /** A change: when it was due, and how long after that it was acknowledged. */
+    /** The scheduled time of an update, and the latency from that time until it was acknowledged. */
     record Change(long dueNanos, long tookNanos) {}
 
     private final RegistryClient client;
     private final long everyNanos;
-    private final List<Change> changes = new ArrayList<>(); // guarded by itself, as is failed
+    private final List<Change> changes = new ArrayList<>(); // Guarded by itself; the same lock guards failed.
     private int failed;
     private volatile boolean closed;
     private final Thread thread = new Thread(this::write, "steady-writer");
@@ -30,7 +30,7 @@ final class SteadyWriter implements AutoCloseable {
         thread.start();
     }
 
-    /** Those that were due between two moments. */
+    /** Returns the acknowledged updates that were scheduled between the two times. */
     List<Change> between(long fromNanos, long toNanos) {
         synchronized (changes) {
             return changes.stream()
@@ -39,7 +39,7 @@ final class SteadyWriter implements AutoCloseable {
         }
     }
 
-    /** How many were refused or not answered. */
+    /** Returns the number of updates that were rejected or timed out. */
     int failed() {
         synchronized (changes) {
             return failed;

@@ -1,4 +1,4 @@
-/** What a registry with very many instances takes: memory, snapshots, restarts, and the time until a blank node has caught up. */
+/** Benchmark of a registry with a very large number of instances: memory, snapshots, restarts, and the catch-up time of an empty node. */
 @NullMarked
 package io.serviceregistry.bench.size;
 

@@ -18,15 +18,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Calls about the instances of one namespace, each to a node of choice, over a connection to each node. None blocks; of the two that
- * are to be told how a call ended exactly one is, on the thread of the connection.
+ * An asynchronous client for the instances of one namespace, with one connection per node and an explicit node for each call. Each call
+ * invokes exactly one of its two callbacks, on the connection's event loop.
  */
 final class Asking implements AutoCloseable {
     private final List<Node> nodes;
     private final String namespace;
     private final Channels channels;
 
-    /** Calls to nodes, by their place in this list. */
+    /** Creates a client whose methods identify a node by its index in {@code nodes}. */
     Asking(List<Node> nodes, String namespace) {
         this.nodes = List.copyOf(nodes);
         this.namespace = namespace;
@@ -37,7 +37,7 @@ final class Asking implements AutoCloseable {
         return nodes;
     }
 
-    /** What is sent to register an instance; without a request id, as nothing here is sent twice. */
+    /** Returns a registration request. It has no request id because it is never retried. */
     RegisterRequest registration(InstanceNames.Name name, Duration ttl, Duration removeAfter) {
         InstanceSpec.Builder instance = SampleInstance.of(name)
                 .setLease(LeasePolicy.newBuilder()
@@ -56,7 +56,7 @@ final class Asking implements AutoCloseable {
                 failed);
     }
 
-    /** Asks for a service and tells whether the answer holds the instance. */
+    /** Looks up the instance's service on a node, and reports whether the response contains the instance. */
     void find(
             int node,
             InstanceNames.Name name,

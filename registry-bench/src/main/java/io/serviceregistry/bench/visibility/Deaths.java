@@ -7,16 +7,16 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The phase of deaths: instances are registered at the steady rate with the shortest TTL there is, and never renewed. Each is the only
- * one of its service, so that no storm governor keeps it.
+ * The expiry phase of the visibility benchmark: registers instances at a fixed rate with the minimum TTL and never renews them. Each is the
+ * only instance of its service, so that self-preservation does not retain it.
  *
- * <p>A lease ends a TTL after the moment, between the call and its acknowledgement, at which the leader put it in the log. Times count
- * from a TTL after the call was sent: the earliest that it can end. What the call took is in them.
+ * <p>A lease expires one TTL after the leader appended the registration to the log, which happens between the call and its acknowledgement.
+ * Latencies are measured from the earliest possible expiry, one TTL after the call was sent, so they include the latency of the call.
  */
 final class Deaths {
     static final Duration TTL = Duration.ofSeconds(1);
 
-    /** For as long they are shown as lapsed; healthy they are no more. */
+    /** Removal delay, during which an expired instance is still listed as {@code LAPSED} but is no longer healthy. */
     private static final Duration REMOVE_AFTER = Duration.ofSeconds(5);
 
     private final Asking asking;
@@ -32,7 +32,7 @@ final class Deaths {
         this.findings = findings;
     }
 
-    /** Registers all of them and returns when the last call has ended, with the last deaths still to come; blocks. */
+    /** Registers all instances and blocks until the last call has completed. Does not wait for the last leases to expire. */
     void run() {
         Schedule schedule = new Schedule(System.nanoTime(), plan.callsPerSecond());
         for (int i = 0; i < plan.warmUpLapses() + plan.lapses(); i++) {

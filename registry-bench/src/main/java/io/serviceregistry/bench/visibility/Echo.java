@@ -17,9 +17,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The control: a server that answers a registration with that same registration and does nothing else, asked over a connection
- * like those to the nodes. What this takes is gRPC's and the machine's; it is no registry's. It runs in this process, so that it
- * needs no start of its own.
+ * A latency baseline: a gRPC server that only echoes a registration request, called over the same kind of connection as the nodes. It
+ * measures the overhead of gRPC and the machine without any registry work. Runs in this process, so it needs no separate startup.
  */
 final class Echo implements AutoCloseable {
     private static final MethodDescriptor<RegisterRequest, RegisterRequest> METHOD =
@@ -33,7 +32,7 @@ final class Echo implements AutoCloseable {
     private final Server server;
     private final Channels channels;
 
-    /** Starts it on a free port. */
+    /** Starts the echo server on a free loopback port. */
     Echo() {
         ServerServiceDefinition service = ServerServiceDefinition.builder("bench.Echo")
                 .addMethod(METHOD, ServerCalls.asyncUnaryCall((request, answer) -> {
@@ -53,7 +52,7 @@ final class Echo implements AutoCloseable {
         channels = new Channels(List.of("127.0.0.1:" + server.getPort()), 1);
     }
 
-    /** Asks; exactly one of the two is told. */
+    /** Starts an echo call. Exactly one of the two callbacks is invoked. */
     void call(RegisterRequest request, Runnable answered, Consumer<String> failed) {
         Unary.call(channels.of(0), METHOD, request, same -> answered.run(), failed);
     }

@@ -7,24 +7,24 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What went wrong in a run: promises that were not kept, and calls that failed, which is no promise broken but leaves figures out.
- * Thread-safe.
+ * Collects the guarantee violations and failed calls of a visibility benchmark. A failed call is not a violation, but its samples are
+ * missing from the results. Thread-safe.
  */
 final class Findings {
-    /** More of them say nothing new. */
+    /** Maximum number of violations to store; further ones would add no information. */
     private static final int MAX_VIOLATIONS = 1_000;
 
-    private final List<Violation> violations = new ArrayList<>(); // guarded by this, as is failures
+    private final List<Violation> violations = new ArrayList<>(); // Guarded by this, as is failures.
     private final Map<String, Long> failures = new TreeMap<>();
 
-    /** A promise was not kept. */
+    /** Records the violation of a consistency guarantee. */
     synchronized void violated(String promise, String what) {
         if (violations.size() < MAX_VIOLATIONS) {
             violations.add(new Violation(promise, what));
         }
     }
 
-    /** A call failed, or what it should have led to cannot be told. */
+    /** Records a failed call, or a change whose outcome cannot be determined. */
     synchronized void failed(String reason) {
         failures.merge(reason, 1L, Long::sum);
     }
@@ -33,7 +33,7 @@ final class Findings {
         return List.copyOf(violations);
     }
 
-    /** How many, by reason. */
+    /** Returns the number of failures by reason. */
     synchronized Map<String, Long> failures() {
         return new TreeMap<>(failures);
     }

@@ -15,13 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The phase of registrations: one after the other is sent when it is due, whatever became of those before, each to the next node; in the
- * middle between two of them, an echo. At the acknowledgement a follower is asked for the instance, which it must know.
+ * The registration phase of the visibility benchmark: sends registrations at a fixed rate to the nodes round-robin, without waiting for
+ * responses, and a baseline echo call halfway between each two. After each acknowledgement, a linearizable read on a follower must return
+ * the instance.
  *
- * <p>All times count from the moment a registration is sent; how late that is, is a figure of its own.
+ * <p>Latencies are measured from the time a registration is sent. The delay between the scheduled and the actual send time is reported
+ * separately.
  */
 final class Registrations {
-    /** Far longer than a run: nothing that is registered here lapses. */
+    /** Lease TTL; far longer than a run, so that no instance of this phase expires. */
     private static final Duration TTL = Duration.ofMinutes(10);
 
     private static final Duration REMOVE_AFTER = Duration.ZERO;
@@ -62,7 +64,7 @@ final class Registrations {
         }
     }
 
-    /** Makes all calls and returns when the last has ended; blocks. */
+    /** Makes all calls and blocks until the last has completed. */
     void run(Echo echo) {
         Schedule schedule = new Schedule(System.nanoTime(), 2 * plan.callsPerSecond());
         for (long turn = 0; turn < 2 * plan.calls(); turn++) {
@@ -151,7 +153,7 @@ final class Registrations {
                 this::failed);
     }
 
-    /** Looks for it in what a follower has, and again a moment later. */
+    /** Polls a follower with local reads until it returns the instance or the timeout expires. */
     private void look(int follower, InstanceNames.Name name, long sentNanos, boolean counts) {
         asking.find(
                 followers.get(follower),
@@ -185,7 +187,7 @@ final class Registrations {
         underway.ended();
     }
 
-    /** What was measured, roughly in the order in which it happens, with the times of the watches among it. */
+    /** Returns all histograms of this phase, including the given ones of the watches, roughly in the order of the events. */
     List<Latency> latencies(List<Latency> told) {
         List<Latency> all = new ArrayList<>(List.of(echoed, late, byLeader, byFollower));
         all.addAll(told);

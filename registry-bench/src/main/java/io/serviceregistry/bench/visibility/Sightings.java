@@ -7,26 +7,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One kind of change that every watch must tell of once, for each of many instances, and how long after its cause each watch did.
- * Times come in as arguments. Thread-safe: watches tell on the threads of their connections.
+ * Tracks one kind of event that every watch must receive exactly once per instance, and records its latency on each watch. Timestamps are
+ * passed in. Thread-safe, because each watch reports on the thread of its connection.
  */
 final class Sightings {
-    /** Registry time, which leases end by, counts whole milliseconds. */
+    /** Tolerance for early events, because lease expiry uses registry time, which has millisecond resolution. */
     private static final long ROUNDING_NANOS = 1_000_000;
 
     private final String change;
     private final List<Latency> watches;
     private final Findings findings;
-    private final Map<String, Expected> expected = new HashMap<>(); // guarded by this, with all that it holds
+    private final Map<String, Expected> expected = new HashMap<>(); // Guarded by this, including its values.
 
-    /** A change that has its cause, and which watches have told of it. */
+    /** An expected event: the earliest time at which it may occur, and which watches have received it. */
     private record Expected(long causeNanos, boolean counts, boolean[] told) {}
 
     /**
-     * Nothing is expected yet.
+     * Creates a tracker with no expected events.
      *
-     * @param change what happens to each instance, for messages
-     * @param watches where the times of each watch go
+     * @param change the name of the event, for violation messages
+     * @param watches the latency histogram of each watch
      */
     Sightings(String change, List<Latency> watches, Findings findings) {
         this.change = change;
@@ -35,21 +35,21 @@ final class Sightings {
     }
 
     /**
-     * An instance will change; said before that can happen.
+     * Registers an expected event for an instance. Must be called before the event can occur.
      *
-     * @param causeNanos the time before which it cannot
-     * @param counts false while the nodes warm up: then it must be told all the same, but how late does not matter
+     * @param causeNanos the earliest time at which the event may occur
+     * @param counts false during the warm-up, when the event is still required but its latency is not recorded
      */
     synchronized void expect(String instanceId, long causeNanos, boolean counts) {
         expected.put(instanceId, new Expected(causeNanos, counts, new boolean[watches.size()]));
     }
 
-    /** Nobody knows any more whether the instance will change: its call failed. */
+    /** Stops expecting an event for an instance, because its call failed and the outcome is unknown. */
     synchronized void forget(String instanceId) {
         expected.remove(instanceId);
     }
 
-    /** A watch tells of a change; of instances that nobody expects anything of, it is nothing. */
+    /** Records that a watch received the event for an instance. Ignores instances for which no event is expected. */
     synchronized void told(int watch, String instanceId, long atNanos) {
         Expected change = expected.get(instanceId);
         if (change == null) {
@@ -71,7 +71,7 @@ final class Sightings {
         }
     }
 
-    /** Whether every watch has told of everything. */
+    /** Returns true if every watch has received every expected event. */
     synchronized boolean allTold() {
         return expected.values().stream().allMatch(Sightings::allTold);
     }
@@ -85,7 +85,7 @@ final class Sightings {
         return true;
     }
 
-    /** The instances of which a watch has not told. */
+    /** Returns the sorted ids of the instances whose event the watch has not received. */
     synchronized List<String> untold(int watch) {
         List<String> untold = new ArrayList<>();
         expected.forEach((instanceId, change) -> {

@@ -3,12 +3,12 @@ package io.serviceregistry.bench.visibility;
 import io.serviceregistry.bench.load.Phases;
 
 /**
- * How much is measured.
+ * The rate, duration and sample counts of the visibility benchmark.
  *
- * @param callsPerSecond registrations, and echoes just as many
- * @param phases of the registrations
- * @param pollEvery of so many registrations one is looked for with local reads
- * @param lapses instances that die and are measured; a quarter as many die before that, to warm up
+ * @param callsPerSecond the rate of registrations, and also of echo calls
+ * @param phases the warm-up and measurement periods of the registrations
+ * @param pollEvery one in this many registrations is polled for with local reads
+ * @param lapses the number of measured lease expiries, which follow a quarter as many for warm-up
  */
 record VisibilityPlan(double callsPerSecond, Phases phases, int pollEvery, int lapses) {
     VisibilityPlan {
@@ -18,17 +18,17 @@ record VisibilityPlan(double callsPerSecond, Phases phases, int pollEvery, int l
         }
     }
 
-    /** Registrations that warm up. */
+    /** Returns the number of registrations in the warm-up. */
     long warmUpCalls() {
         return Math.round(phases.warmUp().toNanos() / 1e9 * callsPerSecond);
     }
 
-    /** Registrations in all. */
+    /** Returns the total number of registrations, including the warm-up. */
     long calls() {
         return Math.round(phases.total().toNanos() / 1e9 * callsPerSecond);
     }
 
-    /** Deaths that warm up. */
+    /** Returns the number of lease expiries in the warm-up. */
     int warmUpLapses() {
         return lapses / 4;
     }

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a run came to, for people and for programs.
+ * The result of the visibility benchmark, which can be formatted as text or JSON.
  *
- * @param registrations counted from the call of Register
- * @param lapses counted from the end of the lease
- * @param violations promises that were not kept
- * @param failures calls that failed, by reason
- * @param rolesStayed whether the same node led at the end; otherwise the names of the figures are wrong
+ * @param registrations latencies measured from the {@code Register} call
+ * @param lapses latencies measured from the expiry of the lease
+ * @param violations the violated consistency guarantees
+ * @param failures the number of failed calls by reason
+ * @param rolesStayed whether the same node was the leader at the end; if not, the roles in the row names are wrong
  */
 record VisibilityReport(
         List<Latency.Figures> registrations,
@@ -32,12 +32,12 @@ record VisibilityReport(
         failures = new TreeMap<>(failures);
     }
 
-    /** 0 when every promise was kept, else 1. */
+    /** Returns 0 if no guarantee was violated, and 1 otherwise. */
     int exitCode() {
         return violations.isEmpty() ? 0 : 1;
     }
 
-    /** A table for each phase, and a line for everything that went wrong. */
+    /** Returns a table for each phase, followed by a line for each failure reason and each violation. */
     String text() {
         StringBuilder text = new StringBuilder(table("from the call of Register", registrations));
         if (!lapses.isEmpty()) {

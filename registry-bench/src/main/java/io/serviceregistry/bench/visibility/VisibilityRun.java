@@ -10,16 +10,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.LockSupport;
 
-/** Both phases against a cluster that runs, in a namespace of their own, with watches on all nodes meanwhile. */
+/** Runs the registration and expiry phases against a running cluster, in a new namespace, with a watch open on every node. */
 final class VisibilityRun {
-    /** Above what an election, its grace and a busy machine take together. */
+    /** Maximum wait for the last watch events. Allows for an election and the following lease grace period on a busy machine. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private static final long LOOK_AGAIN_NANOS = 10_000_000;
 
     private VisibilityRun() {}
 
-    /** Measures; blocks. */
+    /** Runs the benchmark and blocks until it is complete. */
     static VisibilityReport run(List<String> addresses, VisibilityPlan plan) {
         ClusterRoles roles = ClusterRoles.await(addresses);
         List<Node> nodes = roles.nodes();
@@ -63,7 +63,7 @@ final class VisibilityRun {
         }
     }
 
-    /** What a watch has not told is a promise broken, unless the watch has ended and said so. */
+    /** Reports each event that a watch did not receive: as a violation if the watch is still open, and as a failure if it was closed. */
     static void untold(List<Node> nodes, Sightings changes, Map<Integer, String> ended, Findings findings) {
         for (int i = 0; i < nodes.size(); i++) {
             String end = ended.get(i);

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench visible}: how soon a registration, and the end of one, is visible on every node. */
+/** {@code registry-bench visible}: measures how soon registrations and lease expiries become visible on every node. */
 @Command(
         name = "visible",
         mixinStandardHelpOptions = true,

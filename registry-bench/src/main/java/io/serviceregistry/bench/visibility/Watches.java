@@ -19,9 +19,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One watch on each node, of the healthy instances of all services of a namespace, over a connection of its own. What they are told
- * goes to {@link Sightings} as it comes, by the number of the node. A watch that ends is not opened again: what it would
- * have told cannot be measured.
+ * One watch per node on all healthy instances of a namespace, each on its own connection. Events are passed to a {@link Sightings} on
+ * arrival, with the index of the node. A closed watch is not reopened, because the latency of the events it missed cannot be measured.
  */
 final class Watches implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
@@ -32,7 +31,7 @@ final class Watches implements AutoCloseable {
     private final CountDownLatch synced;
     private final Map<Integer, String> ended = new ConcurrentHashMap<>();
 
-    /** Opens them, and waits until all have their snapshot. */
+    /** Opens the watches and waits until each has received its initial snapshot. */
     Watches(List<Node> nodes, String namespace, Sightings joined, Sightings left) {
         this.channels = new Channels(nodes.stream().map(Node::address).toList(), 1);
         this.joined = joined;
@@ -55,7 +54,7 @@ final class Watches implements AutoCloseable {
         }
     }
 
-    /** Why watches have ended, by the number of their node. */
+    /** Returns the reason for each watch that has been closed, by node index. */
     Map<Integer, String> ended() {
         return new TreeMap<>(ended);
     }

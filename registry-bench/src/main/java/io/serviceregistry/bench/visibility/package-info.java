@@ -1,9 +1,8 @@
 /**
- * How soon a change is visible: from the call that makes it, or the end of a lease, to each node's watches and reads.
+ * Benchmark of propagation latency: the time from a registration call, or a lease expiry, until watches and reads on each node reflect it.
  *
- * <p>Writer, watches and readers are in one process and read one monotonic clock, so that a time between two of them means
- * something. Calls are made at a steady rate far below what the registry can take: what is measured is the way, not the queue
- * before it.
+ * <p>The writer, watches and readers run in one process and share one monotonic clock, so their timestamps are comparable. Calls are made
+ * at a fixed rate far below the registry's capacity, so the results do not include queueing.
  */
 @NullMarked
 package io.serviceregistry.bench.visibility;

@@ -15,19 +15,19 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 
 /**
- * One watch that notes when something comes and how large it is, and does not look into it: a thousand readers share the machine
- * with what they read from.
+ * A watch that reports only the arrival time and size of each response. It does not parse responses, because a thousand watchers share the
+ * machine with the nodes.
  */
 final class CountedWatch {
-    /** What is told of one watch. Called on threads of the channel. */
+    /** Callbacks of one watch, invoked on the threads of the gRPC channel. */
     interface Reader {
-        /** The snapshot is complete. */
+        /** Called when the initial snapshot is complete. */
         void synced();
 
-        /** Something changed. */
+        /** Called for each response that contains changes, with its size and arrival time. */
         void changed(int bytes, long atNanos);
 
-        /** It has ended. */
+        /** Called when the watch stream is closed. */
         void ended(Status status);
     }
 
@@ -68,7 +68,7 @@ final class CountedWatch {
         return new CountedWatch(call);
     }
 
-    /** The number of the one field that a response has: the upper bits of its first byte. */
+    /** Returns the protobuf field number of the response's only field, which is in the upper bits of the first byte. */
     static int field(byte[] response) {
         return response.length == 0 ? 0 : response[0] >> 3;
     }
@@ -77,7 +77,7 @@ final class CountedWatch {
         call.cancel("measured", null);
     }
 
-    /** Responses as they are. */
+    /** A gRPC marshaller that passes messages through as raw bytes. */
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] value) {

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Many watches of the same, and when each of them is told of a change. Used by one thread. */
+/** Opens many identical watches and records when each of them receives a change. Not thread-safe. */
 final class FanOut implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 300;
 
@@ -19,9 +19,9 @@ final class FanOut implements AutoCloseable {
     private final CountDownLatch synced;
     private final AtomicLong bytes = new AtomicLong();
     private volatile Round round = new Round(0);
-    private volatile @Nullable Status end; // of any watch
+    private volatile @Nullable Status end; // Set when any watch is closed.
 
-    /** A change on its way to all. */
+    /** The arrival times of one change at all watches. */
     private static final class Round {
         private final long[] atNanos;
         private final CountDownLatch left;
@@ -32,7 +32,7 @@ final class FanOut implements AutoCloseable {
         }
     }
 
-    /** Opens them, spread over the channels, and waits until all have their snapshot. */
+    /** Opens the watches, spread over the channels, and waits until each has received its initial snapshot. */
     FanOut(List<? extends Channel> channels, WatchRequest request, int count) {
         this.synced = new CountDownLatch(count);
         for (int i = 0; i < count; i++) {
@@ -68,7 +68,7 @@ final class FanOut implements AutoCloseable {
         }
     }
 
-    /** Makes a change, and waits until all have been told; when each was, in order. */
+    /** Makes a change, waits until all watches have received it, and returns the arrival times in ascending order. */
     long[] change(Runnable change) {
         Round next = new Round(watches.size());
         round = next;
@@ -79,7 +79,7 @@ final class FanOut implements AutoCloseable {
         return told;
     }
 
-    /** The bytes of all changes that were told so far. */
+    /** Returns the total size of the change responses that all watches have received so far. */
     long bytes() {
         return bytes.get();
     }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code registry-bench watch}: what many watches on one node cost, and how soon all of them are told. */
+/** {@code registry-bench watch}: measures the cost of many watches on one node, and how soon all of them receive a change. */
 @Command(
         name = "watch",
         mixinStandardHelpOptions = true,
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
         })
 public final class WatchCommand implements Callable<Integer> {
     private static final String SERVICE = "watched";
-    /** A node takes a thousand streams on each connection. */
+    /** Watches per connection; half of a node's limit of 1,000 streams per connection. */
     private static final int WATCHES_PER_CONNECTION = 500;
 
     private static final Duration WAIT = Duration.ofSeconds(60);
@@ -61,7 +61,7 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(names = "--leader", description = "The watches are on the leader; on a follower otherwise.")
     private boolean leader;
 
-    /** Counts the changes: one that says what was said before would be none. */
+    /** Number of updates made so far. Makes each update unique, because an update that repeats the current value produces no event. */
     private int made;
 
     @Spec
@@ -74,7 +74,7 @@ public final class WatchCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         out.print(Environment.ofMachine(checkout, run.path()).text());
         NodeJava java = NodeJava.ofCheckout(checkout).withFlags(List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC"));
-        // The idle watches may not have ended yet when the others begin.
+        // The idle watches may not have been closed yet when the measured watches are opened.
         String settings = "watch: {max-watches: " + Math.min(1_000_000, 3L * watches + 1) + "}\n";
         try (RegistryCluster cluster = new RegistryCluster(3, run.path().resolve("registry"), java, settings);
                 RegistryClient client = RegistryClient.builder()
@@ -130,7 +130,7 @@ public final class WatchCommand implements Callable<Integer> {
         return channels;
     }
 
-    /** What a watch takes that has nothing to say. */
+    /** Measures the heap usage of a watch that receives no events. */
     private void idle(Table table, List<ManagedChannel> channels, Jcmd jcmd) {
         WatchRequest nothing = WatchRequest.newBuilder().addServices("nothing").build();
         try (FanOut warm = new FanOut(channels, nothing, channels.size())) {
@@ -174,7 +174,7 @@ public final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    /** One change: when it was asked for and acknowledged, and when each watch was told. */
+    /** The times at which one change was requested, acknowledged, and received by each watch. */
     private record Change(long calledNanos, long acknowledgedNanos, long[] toldNanos) {
         long acknowledgedAfter() {
             return acknowledgedNanos - calledNanos;
@@ -187,7 +187,7 @@ public final class WatchCommand implements Callable<Integer> {
 
     private Change change(FanOut all, RegistryClient client) {
         int number = made++;
-        LockSupport.parkNanos(5_000_000); // what is left of the last one
+        LockSupport.parkNanos(5_000_000); // Lets the work of the previous change finish.
         InstanceKey key = InstanceKey.of(SERVICE, "i-%05d".formatted(number % instances));
         InstanceUpdate update =
                 InstanceUpdate.of(key).withMetadata(Map.of("version", "2." + number, "commit", "0f3c9a1e"));

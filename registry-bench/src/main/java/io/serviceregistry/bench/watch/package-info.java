@@ -1,4 +1,4 @@
-/** What watches cost, and how soon they tell: many of them on one node, of one service. */
+/** Benchmark of watch fan-out: the cost and notification latency of many watches of one service on one node. */
 @NullMarked
 package io.serviceregistry.bench.watch;
 

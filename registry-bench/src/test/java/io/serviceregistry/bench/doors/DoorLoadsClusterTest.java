@@ -17,11 +17,11 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-@EnabledOnOs(OS.LINUX) // the CPU is read from /proc
+@EnabledOnOs(OS.LINUX) // CPU usage is read from /proc.
 class DoorLoadsClusterTest {
     @Test
     void aNodeTakesAllThatTheLoadsSendAndEveryPollIsTold(@TempDir Path directory) throws Exception {
-        Fleet fleet = new Fleet(20, 5, 1, Phases.ofSeconds(0, 0.5)); // time for one change
+        Fleet fleet = new Fleet(20, 5, 1, Phases.ofSeconds(0, 0.5)); // long enough for one change
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         ExecutorService threads = Executors.newCachedThreadPool();
         try (RegistryCluster node = new RegistryCluster(1, directory, NodeJava.forTests(), DoorsCommand.SETTINGS)) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 class ClosedLoopTest {
-    /** The caller ends the run, so that it does not matter how many calls fit into a time. */
+    /** The caller aborts the run with an exception, so the test does not depend on the speed of the machine. */
     @Test
     @Timeout(60)
     void aCallerAsksAgainAsSoonAsItHasItsAnswer() {

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What a load says it did, the registry has seen. */
+/** Checks that the operations counted by the load generator match the state of a real cluster. */
 class LoadClusterTest {
-    /** Of an open loop of 400 calls a second: 100 calls, 80 of them in the measure, however long they take. */
+    /** At 400 calls per second, these phases schedule 100 calls, 80 of them in the measurement period, regardless of latency. */
     private static final Phases SHORT = Phases.ofSeconds(0.05, 0.2);
 
     private static List<String> addresses;
@@ -51,12 +51,12 @@ class LoadClusterTest {
             List<Caller> callers = Workload.REGISTER.callers(target, size(16, 1), names, new long[0]);
 
             LoadResult open = hundredCalls(callers);
-            LoadResult closed = ClosedLoop.run(callers, SHORT); // as many as the machine has time for
+            LoadResult closed = ClosedLoop.run(callers, SHORT); // The number of calls depends on the machine.
 
             long acknowledged = open.acknowledged() + closed.acknowledged();
             assertThat(closed.calls()).isLessThanOrEqualTo(closed.acknowledged());
             assertThat(names.count()).isEqualTo(acknowledged + open.failures() + closed.failures());
-            // On a machine that is far too busy a call may fail, and nobody can tell what became of it.
+            // On an overloaded machine a call may fail, and its outcome is then unknown.
             assertThat(instances() - before).isBetween(acknowledged, names.count());
         }
     }
@@ -105,7 +105,7 @@ class LoadClusterTest {
 
                 assertThat(result.errors()).as("%s", freshness).isEmpty();
             }
-            // Once each node has answered a read of the latest state, what it has itself is complete too.
+            // After each node has served a linearizable read, its local state is also up to date.
             LoadResult local =
                     hundredCalls(Workload.DISCOVER.callers(target, size(Freshness.LOCAL), names, new long[0]));
             assertThat(local.errors()).isEmpty();
@@ -146,7 +146,7 @@ class LoadClusterTest {
     }
 
     private static long instances() {
-        // A read of the latest state first: the status is of what the node has.
+        // Make a linearizable read first, because the status reflects only the node's local state.
         discover("none");
         return AdminServiceGrpc.newBlockingStub(channel)
                 .status(StatusRequest.getDefaultInstance())

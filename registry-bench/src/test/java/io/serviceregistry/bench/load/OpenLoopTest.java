@@ -38,7 +38,7 @@ class OpenLoopTest {
         LoadResult result = tally.result(nowNanos);
         assertThat(result.calls()).isEqualTo(3);
         assertThat(underWay).isEmpty();
-        // Measured from when the caller was free, the second and third would have taken 10 ms each.
+        // If latency were measured from when the caller became free, the second and third calls would show 10 ms each.
         assertThat(result.latencyNanos().getMinValue() / 1e6).isCloseTo(820, within(1.0));
         assertThat(result.millisAt(50)).isCloseTo(910, within(1.0));
         assertThat(result.maxMillis()).isCloseTo(1_000, within(1.0));
@@ -65,10 +65,10 @@ class OpenLoopTest {
 
         assertThat(loop.makeDueCalls()).isEqualTo(300 * MILLI);
 
-        assertThat(underWay).hasSize(3); // at 0, 100 and 200
+        assertThat(underWay).hasSize(3); // the calls due at 0, 100 and 200 ms
     }
 
-    /** Ten calls a second. */
+    /** Returns a driver that schedules ten calls per second on a fake clock. */
     private OpenLoop loop(int callers, long untilMillis, Tally tally) {
         Caller caller = underWay::add;
         List<Caller> all = Collections.nCopies(callers, caller);

@@ -17,7 +17,7 @@ class ScheduleTest {
 
     @Test
     void roundingDoesNotAddUp() {
-        // A third of a second has no whole number of nanoseconds; adding it up would be a millisecond late by now.
+        // A third of a second is not a whole number of nanoseconds; summing rounded intervals would drift by 1 ms here.
         assertThat(new Schedule(0, 3).dueNanos(3_000_000)).isEqualTo(1_000_000_000_000_000L);
     }
 

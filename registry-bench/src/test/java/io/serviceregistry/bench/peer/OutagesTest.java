@@ -25,7 +25,7 @@ class OutagesTest {
 
     @Test
     void aWriteThatWorkedJustAfterTheKillIsNotTheEndOfIt() {
-        // It was under way when the leader died.
+        // The write acknowledged at 26 was already in flight when the leader was killed.
         assertThat(Outages.longestGapNanos(List.of(10L, 20L, 26L, 920L, 930L), 25))
                 .isEqualTo(894);
     }

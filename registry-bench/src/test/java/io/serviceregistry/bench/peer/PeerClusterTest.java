@@ -21,9 +21,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The peer does the same job, as far as it says so: what a load counts is there. */
+/** Checks that the loads do equivalent work on the compared systems: each system stores the registrations that its load counted. */
 class PeerClusterTest {
-    /** Of an open loop of 400 calls a second: 100 calls, 80 of them in the measure, however long they take. */
+    /** At 400 calls per second, these phases schedule 100 calls, 80 of them in the measurement period, regardless of latency. */
     private static final Phases SHORT = Phases.ofSeconds(0.05, 0.2);
 
     @TempDir
@@ -68,7 +68,7 @@ class PeerClusterTest {
         }
     }
 
-    /** A lookup fails unless it returns exactly ten instances. */
+    /** Registers each instance twice and checks for duplicates: a lookup fails unless it returns exactly ten instances. */
     private static void lookupsFindTheInstancesOnceAfterReplacement(ConsulServers servers) {
         servers.awaitReady();
         try (Target target = servers.target(1)) {
@@ -88,7 +88,7 @@ class PeerClusterTest {
         ManagedChannel channel = Probe.channel(etcd.addresses().get(0));
         try {
             RangeRequest all = EtcdTarget.all().setCountOnly(true).build();
-            // On a machine that is far too busy a call may fail, and nobody can tell what became of it.
+            // On an overloaded machine a call may fail, and its outcome is then unknown.
             assertThat(KVGrpc.newBlockingStub(channel).range(all).getCount())
                     .isBetween(result.acknowledged(), result.acknowledged() + result.failures());
             RangeRequest first = EtcdTarget.instancesOf(names.service(0)).build();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ComparisonTest {
     @Test
     void theRatioIsTheMedianOfThePairsNotOfTheMedians() {
-        // The machine was slow in the second pair and fast in the third, for both.
+        // The machine was slow for both systems in the second pair, and fast for both in the third.
         Comparison rates = new Comparison("r", "1/s", Better.MORE, List.of(40., 10., 90.), List.of(10., 5., 30.));
 
         assertThat(rates.advantages()).containsExactly(4., 2., 3.);

@@ -43,7 +43,7 @@ class LatencyTest {
 
     @Test
     void whatIsToldAMomentBeforeItsCauseTookNoTime() {
-        latency.took(-MILLI / 2); // the rounding of registry time
+        latency.took(-MILLI / 2); // Possible because registry time is rounded to milliseconds.
 
         assertThat(latency.figures().count()).isEqualTo(1);
         assertThat(latency.figures().maxMillis()).isCloseTo(0, within(0.001));

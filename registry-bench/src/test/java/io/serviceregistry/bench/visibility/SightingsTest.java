@@ -57,7 +57,7 @@ class SightingsTest {
         joined.expect("i-1", 0, true);
         joined.forget("i-1");
 
-        joined.told(0, "i-1", MILLI); // it was applied all the same
+        joined.told(0, "i-1", MILLI); // The failed call was applied anyway.
         joined.told(0, "i-of-another", MILLI);
 
         assertThat(joined.allTold()).isTrue();
@@ -87,7 +87,7 @@ class SightingsTest {
         left.expect("in-time", 1_000 * MILLI, true);
         left.expect("early", 1_000 * MILLI, true);
 
-        left.told(0, "in-time", 999 * MILLI); // registry time counts whole milliseconds
+        left.told(0, "in-time", 999 * MILLI); // Within the 1 ms resolution of registry time.
         assertThat(findings.violations()).isEmpty();
         left.told(0, "early", 998 * MILLI);
 

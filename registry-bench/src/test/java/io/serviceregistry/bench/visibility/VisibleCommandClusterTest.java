@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** {@code registry-bench visible} finds every registration, and every death, on every node: {@code Linearizable}, {@code Reliable}. */
+/**
+ * Checks that {@code registry-bench visible} observes every registration and lease expiry on every node (the guarantees
+ * {@code Linearizable} and {@code Reliable}).
+ */
 class VisibleCommandClusterTest {
     @Test
     void everyRegistrationAndEveryDeathIsSeenOnEveryNode(@Shared ThreeNodes nodes) throws IOException {
@@ -33,7 +36,7 @@ class VisibleCommandClusterTest {
         assertThat(exitCode).as("%s", out).isZero();
         JsonNode report = new ObjectMapper().readTree(out.toString());
         assertThat(report.get("violations")).isEmpty();
-        // On a machine that is far too busy a call may fail; what it would have led to is in no figure then.
+        // On an overloaded machine a call may fail, and its samples are then missing from the counts.
         long failures = 0;
         for (JsonNode count : report.get("failures")) {
             failures += count.asLong();
