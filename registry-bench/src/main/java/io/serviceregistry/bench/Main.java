@@ -34,7 +34,7 @@ import picocli.CommandLine.Command;
             DnsCommand.class,
             CheckCommand.class
         },
-        description = "Measures and attacks registries that it starts as processes on this machine.")
+        description = "Runs benchmarks and fault injection tests on clusters that it starts on this machine.")
 public final class Main {
     private Main() {}
 

@@ -17,7 +17,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.serviceregistry.node..")
-            .because("what is measured is what an operator runs: a process");
+            .because("nodes are measured as separate processes, as an operator runs them");
 
     @ArchTest
     static final ArchRule packagesAreFreeOfCycles =
@@ -27,5 +27,5 @@ class ArchitectureTest {
     static final ArchRule namesSayWhat = noClasses()
             .should()
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
-            .because("a class is named after what it is");
+            .because("a class name should describe the class");
 }

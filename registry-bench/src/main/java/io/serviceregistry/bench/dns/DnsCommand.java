@@ -36,30 +36,30 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts three nodes, and asks one by UDP for the A and SRV records of services.",
-            "Load and nodes share the machine. Latencies count from when a question was due. Fails if an answer is wrong."
+            "Starts three nodes and queries one of them over UDP for the A and SRV records of services.",
+            "The load generator and the nodes share the machine. Latency is measured from the" + " scheduled time of a query. Fails if a response is wrong."
         })
 public final class DnsCommand implements Callable<Integer> {
     private static final String NODE = "n1";
 
     private static final int IN_FLIGHT = 250;
 
-    @Option(names = "--rate", defaultValue = "20000", description = "Questions a second (${DEFAULT-VALUE}).")
+    @Option(names = "--rate", defaultValue = "20000", description = "Queries per second (${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--services", defaultValue = "1000", description = "Asked for in turn (${DEFAULT-VALUE}).")
+    @Option(names = "--services", defaultValue = "1000", description = "Services, queried round-robin (${DEFAULT-VALUE}).")
     private int services;
 
-    @Option(names = "--instances", defaultValue = "10", description = "Of each service (${DEFAULT-VALUE}).")
+    @Option(names = "--instances", defaultValue = "10", description = "Instances per service (${DEFAULT-VALUE}).")
     private int instances;
 
-    @Option(names = "--changes", description = "Of the first service meanwhile, a second (none).")
+    @Option(names = "--changes", description = "Changes per second to the first service during the run (none).")
     private int changes;
 
     @Option(
             names = "--seconds",
             defaultValue = "20",
-            description = "Measured, after as many of warm-up (${DEFAULT-VALUE}).")
+            description = "Duration of the measurement, after an equally long warm-up (${DEFAULT-VALUE}).")
     private int seconds;
 
     @Spec

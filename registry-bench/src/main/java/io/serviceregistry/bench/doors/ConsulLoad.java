@@ -120,7 +120,7 @@ final class ConsulLoad {
                     .thenAccept(this::follow)
                     .whenComplete((unused, cause) -> {
                         if (cause != null) {
-                            failure = "a poll: " + cause.getMessage();
+                            failure = "a long poll failed: " + cause.getMessage();
                         }
                     });
         }
@@ -135,7 +135,7 @@ final class ConsulLoad {
         }
 
         String trouble() {
-            return isBehind() ? "a poll was not told the last change" : failure;
+            return isBehind() ? "a long poll did not receive the last change" : failure;
         }
     }
 }

@@ -35,10 +35,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts nodes, and measures their CPU and latencies under a fleet of Eureka's or Consul's clients.",
+            "Starts nodes and measures their CPU usage and latency under simulated Eureka or Consul" + " clients.",
             "eureka: instances renew and clients fetch every 30 s. After '.ci/fleets/build eureka-server', one real Eureka "
-                    + "server gets the same load at the same time. It has its defaults: no disk, and lists up to 30 s old.",
-            "consul: each client follows one service of 100 instances by long polls.",
+                    + "server gets the same load at the same time. It runs with its defaults: no persistence," + " and responses cached for up to 30 s.",
+            "consul: each client watches one service of 100 instances with blocking queries.",
             "On up to four cores all servers run with the C1 compiler only, as the packages do."
         })
 public final class DoorsCommand implements Callable<Integer> {
@@ -51,34 +51,33 @@ public final class DoorsCommand implements Callable<Integer> {
         CONSUL
     }
 
-    @Parameters(arity = "0..1", paramLabel = "DOOR", description = "eureka (the default) or consul.")
+    @Parameters(arity = "0..1", paramLabel = "API", description = "eureka (the default) or consul.")
     private Door door = Door.EUREKA;
 
-    @Option(names = "--nodes", defaultValue = "3", description = "Their CPU is added up (${DEFAULT-VALUE}).")
+    @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes; their CPU usage is summed (${DEFAULT-VALUE}).")
     private int nodes;
 
-    @Option(names = "--instances", defaultValue = "10000", description = "Registered (${DEFAULT-VALUE}).")
+    @Option(names = "--instances", defaultValue = "10000", description = "Number of instances (${DEFAULT-VALUE}).")
     private int instances;
 
     @Option(
             names = "--clients",
             defaultValue = "1000",
-            description = "Each has a connection, and for Eureka a second one for heartbeats (${DEFAULT-VALUE}).")
+            description = "Number of clients. Each has one connection, and for Eureka a second one for heartbeats" + " (${DEFAULT-VALUE}).")
     private int clients;
 
-    @Option(names = "--changes", defaultValue = "2", description = "Registrations a second (${DEFAULT-VALUE}).")
+    @Option(names = "--changes", defaultValue = "2", description = "Registrations per second (${DEFAULT-VALUE}).")
     private double changes;
 
     @Option(
             names = "--deltas",
-            description = "Eureka's clients fetch deltas, not the whole list. A delta has the last three minutes: "
-                    + "use --warm-up 240 to leave the first registrations behind.")
+            description = "Eureka clients fetch deltas instead of the full registry. A delta covers the last three" + " minutes, so use --warm-up 240 to exclude the initial registrations.")
     private boolean deltas;
 
-    @Option(names = "--warm-up", defaultValue = "10", description = "Seconds that do not count (${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", defaultValue = "10", description = "Seconds of warm-up (${DEFAULT-VALUE}).")
     private double warmUp;
 
-    @Option(names = "--seconds", defaultValue = "30", description = "Seconds that count (${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "30", description = "Seconds of measurement (${DEFAULT-VALUE}).")
     private double seconds;
 
     @Spec

@@ -92,7 +92,7 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
                 return;
             } catch (CompletionException e) {
                 if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(ServerProcess::isAlive)) {
-                    throw new IllegalStateException("the servers at " + ports + " fail " + request.path(), e);
+                    throw new IllegalStateException("request to " + request.path() + " failed on the ports " + ports, e);
                 }
                 LockSupport.parkNanos(LOOK_AGAIN_NANOS);
             }

@@ -46,8 +46,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Has three nodes run HTTP checks every 10 s, measures them, and kills one node.",
-            "Checkers and the server that they probe share the machine."
+            "Starts three nodes that run HTTP health checks every 10 s, measures their cost, and" + " kills one node.",
+            "The nodes or the agent share the machine with the server that they probe."
         })
 public final class ChecksCommand implements Callable<Integer> {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
@@ -59,23 +59,23 @@ public final class ChecksCommand implements Callable<Integer> {
 
     @Option(
             names = "--agent",
-            description = "One agent runs the checks, each for a service of its own, beside one node.")
+            description = "Run the checks on one agent with a single node, one service per check.")
     private boolean agent;
 
-    @Option(names = "--checks", description = "How many (10000; with --agent 1000).")
+    @Option(names = "--checks", description = "Number of checks (10000; with --agent 1000).")
     private int checks;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Measured (${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "10", description = "Duration of the measurement (${DEFAULT-VALUE}).")
     private int seconds;
 
     @Option(
             names = "--quick",
-            description = "Nodes run without the optimizing compiler, which would fill a short run on few cores.")
+            description = "Run the nodes without the C2 compiler, whose CPU usage dominates a short run on few cores.")
     private boolean quick;
 
     @Option(
             names = "--freeze",
-            description = "Instead, all services fall silent at once: how soon three nodes have them DOWN.")
+            description = "Make all services unresponsive at once, and measure only the time until all are DOWN.")
     private boolean freeze;
 
     @Spec
@@ -87,10 +87,10 @@ public final class ChecksCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (checks < 0 || seconds < 1) {
-            throw new ParameterException(spec.commandLine(), "--checks and --seconds are at least 1");
+            throw new ParameterException(spec.commandLine(), "--checks and --seconds must be at least 1");
         }
         if (agent && freeze) {
-            throw new ParameterException(spec.commandLine(), "--freeze is not for --agent");
+            throw new ParameterException(spec.commandLine(), "--freeze cannot be combined with --agent");
         }
         if (checks == 0) {
             checks = agent ? 1_000 : 10_000;
@@ -204,7 +204,7 @@ public final class ChecksCommand implements Callable<Integer> {
         cluster.process("n3").kill();
         long killedNanos = System.nanoTime();
         services.forget();
-        await("the checks of the killed node", () -> services.probed() == checks);
+        await("the checks of the killed node to resume", () -> services.probed() == checks);
         table.row("a node killed: all probed again after", "s", Table.number((System.nanoTime() - killedNanos) / 1e9));
         table.row("changes meanwhile", "", Long.toString(revision(cluster) - revision));
     }
@@ -242,7 +242,7 @@ public final class ChecksCommand implements Callable<Integer> {
             Waiting.elapse(BETWEEN_LOOKS);
             return done.getAsBoolean();
         })) {
-            throw new IllegalStateException("waited in vain for " + what);
+            throw new IllegalStateException("timed out waiting for " + what);
         }
     }
 }

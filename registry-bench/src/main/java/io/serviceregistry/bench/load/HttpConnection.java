@@ -146,7 +146,7 @@ public final class HttpConnection {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            awaited.completeExceptionally(new IOException("closed without an answer"));
+            awaited.completeExceptionally(new IOException("connection closed without a response"));
         }
 
         @Override

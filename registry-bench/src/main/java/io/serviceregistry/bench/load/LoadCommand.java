@@ -23,11 +23,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Puts a load on a running cluster and says what it came to.",
+            "Runs a workload against an existing cluster and reports throughput and latency.",
             "",
-            "What it registers stays until its leases lapse: use a cluster that is there for this.",
-            "A closed loop by default: every caller asks again when it has its answer. With --rate an open loop: calls are "
-                    + "due at that rate, and latency counts from when a call was due."
+            "The registered instances remain until their leases expire, so use a test cluster.",
+            "By default the load is closed-loop: each caller sends its next request when it has a" + " response. With --rate it is open-loop: calls are scheduled at that rate, and latency is" + " measured from the scheduled time."
         })
 public final class LoadCommand implements Callable<Integer> {
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[::1]):\\d+");
@@ -37,79 +36,79 @@ public final class LoadCommand implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "A node's address for clients; several, to spread the load.")
+            description = "Client address of a node. Give several to spread the load.")
     private List<String> addresses = List.of();
 
-    @Option(names = "--ca", paramLabel = "FILE", description = "Speak TLS, and trust the roots of this PEM file.")
+    @Option(names = "--ca", paramLabel = "FILE", description = "Use TLS and trust the CA certificates in this PEM file.")
     private @Nullable Path ca;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "A token that may register and discover default/load-*. Needs --ca, but for loopback.")
+            description = "File with a token that may register and discover default/load-*. Requires --ca, except" + " on loopback.")
     private @Nullable Path tokenFile;
 
     @Option(names = "--workload", required = true, description = "One of: ${COMPLETION-CANDIDATES}.")
     private Workload workload = Workload.REGISTER;
 
-    @Option(names = "--callers", defaultValue = "64", description = "Calls under way at most (${DEFAULT-VALUE}).")
+    @Option(names = "--callers", defaultValue = "64", description = "Maximum number of calls in flight (${DEFAULT-VALUE}).")
     private int callers;
 
-    @Option(names = "--rate", defaultValue = "0", description = "Calls a second in an open loop; 0: closed loop.")
+    @Option(names = "--rate", defaultValue = "0", description = "Calls per second, or 0 for a closed loop.")
     private double rate;
 
     @Option(
             names = "--warm-up",
             defaultValue = "5",
             paramLabel = "SECONDS",
-            description = "Before that (${DEFAULT-VALUE}).")
+            description = "Duration of the warm-up (${DEFAULT-VALUE}).")
     private double warmUp;
 
     @Option(
             names = "--seconds",
             defaultValue = "10",
             paramLabel = "SECONDS",
-            description = "Measured (${DEFAULT-VALUE}).")
+            description = "Duration of the measurement (${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--leases-per-message",
             defaultValue = "1",
-            description = "Leases that one message of renewals names (${DEFAULT-VALUE}).")
+            description = "Leases per renewal message (${DEFAULT-VALUE}).")
     private int leasesPerMessage;
 
     @Option(
             names = "--streams",
             defaultValue = "256",
-            description = "Streams of renewals that the callers share (${DEFAULT-VALUE}).")
+            description = "Renewal streams shared by the callers (${DEFAULT-VALUE}).")
     private int streams;
 
     @Option(
             names = "--consistency",
             defaultValue = "LINEARIZABLE",
-            description = "Of reads, one of: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
+            description = "Read consistency, one of: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
     private Freshness consistency = Freshness.LINEARIZABLE;
 
     @Option(
             names = "--services",
             defaultValue = "100",
-            description = "Services of ten instances that are asked for (${DEFAULT-VALUE}).")
+            description = "Number of services to look up, each with ten instances (${DEFAULT-VALUE}).")
     private int services;
 
     @Option(
             names = "--ttl",
             defaultValue = "600",
             paramLabel = "SECONDS",
-            description = "Of the leases registered (${DEFAULT-VALUE}).")
+            description = "TTL of the leases (${DEFAULT-VALUE}).")
     private int ttlSeconds;
 
     @Option(
             names = "--connections-per-node",
             defaultValue = "2",
-            description = "(${DEFAULT-VALUE}). A node takes 1,000 calls and streams on each.")
+            description = "Connections to each node (${DEFAULT-VALUE}). Each allows 1,000 concurrent calls and streams.")
     private int connections;
 
-    @Option(names = "--seed", defaultValue = "1", description = "Of what is drawn by lot (${DEFAULT-VALUE}).")
+    @Option(names = "--seed", defaultValue = "1", description = "Random seed (${DEFAULT-VALUE}).")
     private long seed;
 
     @Option(names = "--json", description = "Print JSON instead of a table.")
@@ -137,11 +136,11 @@ public final class LoadCommand implements Callable<Integer> {
 
     private Credentials credentials() {
         if (ca != null && !Files.isRegularFile(ca)) {
-            throw new ParameterException(spec.commandLine(), "--ca: " + ca + " is no file");
+            throw new ParameterException(spec.commandLine(), "--ca: " + ca + " is not a file");
         }
         if (tokenFile != null && ca == null && !addresses.stream().allMatch(LOOPBACK.asMatchPredicate())) {
             throw new ParameterException(
-                    spec.commandLine(), "--token-file needs --ca: a token goes in plaintext to loopback alone");
+                    spec.commandLine(), "--token-file needs --ca: tokens are sent in plaintext only to loopback addresses");
         }
         try {
             return new Credentials(Optional.ofNullable(ca), tokenFile == null ? "" : Credentials.tokenIn(tokenFile));

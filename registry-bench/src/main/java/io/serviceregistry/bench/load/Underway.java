@@ -33,13 +33,13 @@ public final class Underway {
             while (count > 0) {
                 long leftMillis = (deadline - System.nanoTime()) / 1_000_000;
                 if (leftMillis <= 0) {
-                    throw new IllegalStateException("calls without an answer: " + count);
+                    throw new IllegalStateException("timed out waiting for calls in flight: " + count);
                 }
                 wait(leftMillis);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while calls end", e);
+            throw new IllegalStateException("interrupted while waiting for calls in flight", e);
         }
     }
 }

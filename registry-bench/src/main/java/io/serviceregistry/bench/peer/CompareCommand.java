@@ -37,40 +37,40 @@ import picocli.CommandLine.Spec;
 public final class CompareCommand implements Callable<Integer> {
     private static final Path PACKAGED_LAUNCHER = Path.of("/opt/service-registry/bin/registry-node");
 
-    @Option(names = "--measure", split = ",", description = "Some of: ${COMPLETION-CANDIDATES} (all).")
+    @Option(names = "--measure", split = ",", description = "Benchmarks to run: ${COMPLETION-CANDIDATES} (all).")
     private List<Measure> measures = List.of(Measure.values());
 
     @Option(names = "--quick", description = "About 13 minutes: fewer and shorter rounds.")
     private boolean quick;
 
-    @Option(names = "--rounds", description = "Pairs of runs for each figure (5; quick: 3).")
+    @Option(names = "--rounds", description = "Pairs of runs per metric (5; quick: 3).")
     private @Nullable Integer rounds;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
-            description = "Load before the first round of a figure (30; quick: 5).")
+            description = "Warm-up before the first round of a metric (30; quick: 5).")
     private @Nullable Double warmUp;
 
-    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Measured in each run (4; quick: 2).")
+    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measured run (4; quick: 2).")
     private @Nullable Double seconds;
 
     @Option(
             names = "--mixed-load",
             paramLabel = "SECONDS",
-            description = "Registrations are measured after half of this mixed load, and after all of it (60).")
+            description = "Duration of the mixed load. Registrations are measured halfway through and after it (60).")
     private @Nullable Double mixedLoad;
 
-    @Option(names = "--kills", description = "Leaders killed of each system (20; quick: 5).")
+    @Option(names = "--kills", description = "Leader kills per system (20; quick: 5).")
     private @Nullable Integer kills;
 
-    @Option(names = "--instances", description = "Registered for memory and restarts (100000).")
+    @Option(names = "--instances", description = "Instances for the memory and restart benchmarks (100000).")
     private @Nullable Integer instances;
 
-    @Option(names = "--restarts", description = "Followers restarted of each system (5; quick: 3).")
+    @Option(names = "--restarts", description = "Follower restarts per system (5; quick: 3).")
     private @Nullable Integer restarts;
 
-    @Option(names = "--seed", defaultValue = "1", description = "Of what is drawn by lot (${DEFAULT-VALUE}).")
+    @Option(names = "--seed", defaultValue = "1", description = "Random seed (${DEFAULT-VALUE}).")
     private long seed;
 
     @Option(names = "--heap", description = "Maximum heap of each registry node (the launcher's default).")
@@ -79,24 +79,24 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(
             names = "--launcher",
             description =
-                    "Starts a registry node (registry-node/bin/registry-node of the checkout, or else the installed package's).")
+                    "Launcher script of a registry node (registry-node/bin/registry-node of the checkout, or" + " else the installed package's).")
     private @Nullable Path launcher;
 
-    @Option(names = "--consul", description = "The program (consul on the PATH).")
+    @Option(names = "--consul", description = "Consul executable (consul on the PATH).")
     private Path consul = ConsulServers.onPath();
 
-    @Option(names = "--etcd", description = "The program (${DEFAULT-VALUE}).")
+    @Option(names = "--etcd", description = "etcd executable (${DEFAULT-VALUE}).")
     private Path etcd = EtcdContender.DEBIAN_PROGRAM;
 
     @Option(
             names = "--directory",
-            description = "Where both keep their data, on a disk (registry-bench/target/runs of the checkout).")
+            description = "Data directory of all systems; use a real disk (registry-bench/target/runs of the checkout).")
     private @Nullable Path directory;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Results (compare.json in the directory).")
+    @Option(names = "--json", paramLabel = "FILE", description = "Result file (compare.json in the directory).")
     private @Nullable Path json;
 
-    @Option(names = "--keep", description = "Leave data and logs where they are.")
+    @Option(names = "--keep", description = "Keep the data and logs after the run.")
     private boolean keep;
 
     @Spec
@@ -208,7 +208,7 @@ public final class CompareCommand implements Callable<Integer> {
         say("Nodes: " + command + (userOptions().isEmpty() ? "" : ", with JDK_JAVA_OPTIONS=" + userOptions()));
         say(plan.toString());
         if (environment.fileSystem().equals("tmpfs")) {
-            say("WARNING: " + data + " is in memory, where an fsync costs nothing: name a --directory on a disk");
+            say("WARNING: " + data + " is on tmpfs, where fsync costs nothing: use --directory to choose a disk");
         }
         Map<String, Object> results = new LinkedHashMap<>();
         results.put("environment", environment);

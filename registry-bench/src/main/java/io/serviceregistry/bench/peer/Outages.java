@@ -134,7 +134,7 @@ final class Outages {
             }
             LockSupport.parkNanos(LOOK_AGAIN_NANOS);
         }
-        throw new IllegalStateException("writes do not go on within " + PATIENCE_NANOS / NANOS_PER_SECOND + " s");
+        throw new IllegalStateException("writes did not resume within " + PATIENCE_NANOS / NANOS_PER_SECOND + " s");
     }
 
     /** Returns the longest gap between consecutive acknowledgements that ends after the kill. */

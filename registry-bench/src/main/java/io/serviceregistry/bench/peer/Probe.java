@@ -37,7 +37,7 @@ final class Probe {
         awaitListening(id, address);
         ManagedChannel channel = channel(address);
         try {
-            await(id + " of " + contender.name() + " answers", channel, asked -> contender.read(asked, DEADLINE));
+            await(id + " of " + contender.name() + " to respond", channel, asked -> contender.read(asked, DEADLINE));
         } finally {
             close(channel);
         }
@@ -81,7 +81,7 @@ final class Probe {
             }
             LockSupport.parkNanos(LOOK_AGAIN_NANOS);
         }
-        throw new IllegalStateException("no node of " + contender.name() + " leads");
+        throw new IllegalStateException("timed out waiting for a leader of " + contender.name());
     }
 
     private static void await(String what, ManagedChannel channel, Consumer<Channel> question) {
@@ -93,7 +93,7 @@ final class Probe {
                 return;
             } catch (StatusRuntimeException e) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new IllegalStateException("not within " + PATIENCE + ": " + what, e);
+                    throw new IllegalStateException("timed out after " + PATIENCE + " waiting for " + what, e);
                 }
                 LockSupport.parkNanos(LOOK_AGAIN_NANOS);
             }

@@ -33,30 +33,30 @@ import picocli.CommandLine.Spec;
         name = "profile",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Starts three nodes, records all of them under a load, and sums up where CPU and memory go.")
+        description = "Starts three nodes, profiles them under load, and summarizes CPU usage and allocations.")
 public final class ProfileCommand implements Callable<Integer> {
     @Option(names = "--workload", description = "One of: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
     private Workload workload = Workload.REGISTER;
 
-    @Option(names = "--callers", defaultValue = "256", description = "(${DEFAULT-VALUE}).")
+    @Option(names = "--callers", defaultValue = "256", description = "Maximum number of calls in flight (${DEFAULT-VALUE}).")
     private int callers;
 
-    @Option(names = "--leases-per-message", defaultValue = "1", description = "(${DEFAULT-VALUE}).")
+    @Option(names = "--leases-per-message", defaultValue = "1", description = "Leases per renewal message (${DEFAULT-VALUE}).")
     private int leasesPerMessage;
 
-    @Option(names = "--consistency", description = "Of reads (${DEFAULT-VALUE}).")
+    @Option(names = "--consistency", description = "Read consistency (${DEFAULT-VALUE}).")
     private Freshness consistency = Freshness.LINEARIZABLE;
 
-    @Option(names = "--warm-up", defaultValue = "15", paramLabel = "SECONDS", description = "(${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", defaultValue = "15", paramLabel = "SECONDS", description = "Duration of the warm-up (${DEFAULT-VALUE}).")
     private double warmUp;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Recorded (${DEFAULT-VALUE}).")
+    @Option(names = "--seconds", defaultValue = "20", description = "Duration of the recording (${DEFAULT-VALUE}).")
     private double seconds;
 
-    @Option(names = "--rows", defaultValue = "12", description = "Of each sum (${DEFAULT-VALUE}).")
+    @Option(names = "--rows", defaultValue = "12", description = "Rows per table (${DEFAULT-VALUE}).")
     private int rows;
 
-    @Option(names = "--seed", defaultValue = "1", description = "(${DEFAULT-VALUE}).")
+    @Option(names = "--seed", defaultValue = "1", description = "Random seed (${DEFAULT-VALUE}).")
     private long seed;
 
     @Spec

@@ -82,7 +82,7 @@ final class ExcessiveClient implements Caller {
                 LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("the node takes no connection", e);
+            throw new UncheckedIOException("failed to connect to the node", e);
         }
     }
 

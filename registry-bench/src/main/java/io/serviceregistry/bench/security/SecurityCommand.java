@@ -21,9 +21,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Measures what TLS and rights cost, and what others notice of a caller who goes past a budget or a limit.",
+            "Measures the cost of TLS and access control, and how a client that exceeds a limit" + " affects others.",
             "",
-            "Starts clusters of its own on loopback. Shows medians and ratios of runs that take turns, and judges nothing."
+            "Starts its own clusters on loopback. Reports medians and ratios of interleaved runs," + " without a pass or fail result."
         })
 public final class SecurityCommand implements Callable<Integer> {
     /** Lowest usable rate limit, because a client starts by registering the instances of two services. */
@@ -35,34 +35,34 @@ public final class SecurityCommand implements Callable<Integer> {
         LIMITS
     }
 
-    @Option(names = "--part", split = ",", description = "Some of: ${COMPLETION-CANDIDATES} (all).")
+    @Option(names = "--part", split = ",", description = "Parts to run: ${COMPLETION-CANDIDATES} (all).")
     private List<Part> parts = List.of(Part.values());
 
-    @Option(names = "--rounds", defaultValue = "5", description = "Runs for each figure (${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", defaultValue = "5", description = "Runs per metric (${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--warm-up",
             defaultValue = "30",
             paramLabel = "SECONDS",
-            description = "Before the first round, shared by all that is compared (${DEFAULT-VALUE}).")
+            description = "Warm-up before the first round, divided among the compared conditions (${DEFAULT-VALUE}).")
     private double warmUp;
 
     @Option(
             names = "--seconds",
             defaultValue = "2",
             paramLabel = "SECONDS",
-            description = "Measured in each run (${DEFAULT-VALUE}).")
+            description = "Duration of each measured run (${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--budget",
             defaultValue = "100",
             description =
-                    "Calls of each kind a second, for a caller at a node; the others use half (${DEFAULT-VALUE}).")
+                    "Rate limit in calls per second, for each kind of call, client and node; well-behaved" + " clients use half of it (${DEFAULT-VALUE}).")
     private int budget;
 
-    @Option(names = "--keep", description = "Leave data and logs in registry-bench/target/runs.")
+    @Option(names = "--keep", description = "Keep the data and logs in registry-bench/target/runs.")
     private boolean keep;
 
     @Spec

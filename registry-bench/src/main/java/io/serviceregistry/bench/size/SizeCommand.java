@@ -21,23 +21,23 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts three nodes, registers very many instances, and says what they take: heap, snapshots and what writers notice",
-            "of them, a restart, and the time until a blank node has caught up. The nodes and this program share the machine."
+            "Starts three nodes, registers a large number of instances, and measures heap usage," + " snapshots and their effect on write latency,",
+            "restart time, and the catch-up time of an empty node. The nodes and the load generator" + " share the machine."
         })
 public final class SizeCommand implements Callable<Integer> {
     /** Sets a snapshot interval, so that a snapshot is taken during the write load even if it produces few log entries. */
     private static final String SETTINGS = "raft:\n  snapshot-interval: 60s\n";
 
-    @Option(names = "--instances", defaultValue = "1000000", description = "Registered (${DEFAULT-VALUE}).")
+    @Option(names = "--instances", defaultValue = "1000000", description = "Number of instances (${DEFAULT-VALUE}).")
     private int instances;
 
-    @Option(names = "--heap", defaultValue = "2g", description = "Of each node (${DEFAULT-VALUE}).")
+    @Option(names = "--heap", defaultValue = "2g", description = "Heap size of each node (${DEFAULT-VALUE}).")
     private String heap = "";
 
     @Option(
             names = "--rate",
             defaultValue = "200",
-            description = "Changes a second while a snapshot is written (${DEFAULT-VALUE}).")
+            description = "Updates per second while a snapshot is written (${DEFAULT-VALUE}).")
     private int rate;
 
     @Spec

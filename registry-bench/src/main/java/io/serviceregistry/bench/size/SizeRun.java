@@ -109,7 +109,7 @@ final class SizeRun {
     }
 
     private void snapshot(int perSecond) {
-        say.accept("writing %d changes a second until the leader has written its next snapshot".formatted(perSecond));
+        say.accept("sending %d updates per second until the leader has written its next snapshot".formatted(perSecond));
         try (SteadyWriter writer = new SteadyWriter(client, perSecond)) {
             Written written = new SnapshotFolder(data.resolve(leader())).awaitNext();
             long length = written.endedNanos() - written.beganNanos();
@@ -132,7 +132,7 @@ final class SizeRun {
     }
 
     private void restart(String id) {
-        say.accept("killing and starting " + id);
+        say.accept("killing and restarting " + id);
         cluster.process(id).kill();
         long began = System.nanoTime();
         cluster.start(id);
@@ -141,7 +141,7 @@ final class SizeRun {
     }
 
     private void replace(String id) {
-        say.accept("replacing " + id + " by a blank one");
+        say.accept("replacing " + id + " with an empty node");
         Member member = client.listMembers().members().stream()
                 .filter(each -> each.nodeId().equals(id))
                 .findFirst()
@@ -192,7 +192,7 @@ final class SizeRun {
         long until = System.nanoTime() + PATIENCE_NANOS;
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() - until > 0) {
-                throw new IllegalStateException("not within five minutes: " + what);
+                throw new IllegalStateException("timed out after five minutes waiting until " + what);
             }
             LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
         }

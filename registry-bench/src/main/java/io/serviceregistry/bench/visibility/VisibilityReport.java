@@ -46,7 +46,7 @@ record VisibilityReport(
         failures.forEach((reason, count) ->
                 text.append("  ").append(count).append(" x ").append(reason).append('\n'));
         if (!rolesStayed) {
-            text.append("another node leads now: who is called leader and follower above has changed meanwhile\n");
+            text.append("the leader changed during the run, so the roles shown above are out of date\n");
         }
         violations.forEach(
                 violation -> text.append("VIOLATED ").append(violation).append('\n'));

@@ -20,53 +20,51 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts three nodes, registers instances at a steady rate, and says how long each took to be acknowledged, to be told by a"
-                    + " watch on every node, and to be in the answers of followers; then the same for instances that die.",
+            "Starts three nodes, registers instances at a fixed rate, and measures the time until" + " each is acknowledged, reported by a watch on every node, and returned by reads on" + " followers. Then measures how soon watches report lease expiries.",
             "",
-            "With --address it does so on a cluster that runs: what it registers stays until its leases lapse."
+            "With --address, uses an existing cluster. The registered instances remain until their" + " leases expire."
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:measured",
-            "1:a promise was broken: a read right after an acknowledgement did not show the instance, a watch left something out"
-                    + " or told it twice, a lease lapsed early; or the run could not be made",
-            "2:wrong usage"
+            "0:success",
+            "1:a guarantee was violated (a read after an acknowledgement missed the instance, a watch" + " missed or repeated an event, or a lease expired early), or the run failed",
+            "2:usage error"
         })
 public final class VisibleCommand implements Callable<Integer> {
     @Option(
             names = "--address",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Addresses for clients of all nodes of a cluster that runs; none is started then.")
+            description = "Client addresses of all nodes of an existing cluster, to use instead of starting one.")
     private List<String> addresses = List.of();
 
-    @Option(names = "--rate", defaultValue = "50", description = "Registrations a second (${DEFAULT-VALUE}).")
+    @Option(names = "--rate", defaultValue = "50", description = "Registrations per second (${DEFAULT-VALUE}).")
     private double rate;
 
     @Option(
             names = "--warm-up",
             defaultValue = "10",
             paramLabel = "SECONDS",
-            description = "Before that (${DEFAULT-VALUE}).")
+            description = "Duration of the warm-up (${DEFAULT-VALUE}).")
     private double warmUp;
 
     @Option(
             names = "--seconds",
             defaultValue = "30",
             paramLabel = "SECONDS",
-            description = "Measured (${DEFAULT-VALUE}).")
+            description = "Duration of the measurement (${DEFAULT-VALUE}).")
     private double seconds;
 
     @Option(
             names = "--poll-every",
             defaultValue = "10",
-            description = "Of so many registrations, one is looked for with local reads (${DEFAULT-VALUE}).")
+            description = "Poll with local reads for one in this many registrations (${DEFAULT-VALUE}).")
     private int pollEvery;
 
     @Option(
             names = "--lapses",
             defaultValue = "200",
-            description = "Instances that die, after a quarter as many that warm up (${DEFAULT-VALUE}).")
+            description = "Lease expiries to measure, after a quarter as many for warm-up (${DEFAULT-VALUE}).")
     private int lapses;
 
     @Option(names = "--json", description = "Print JSON instead of tables.")

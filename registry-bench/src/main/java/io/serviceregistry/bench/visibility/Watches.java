@@ -46,11 +46,11 @@ final class Watches implements AutoCloseable {
         }
         try {
             if (!synced.await(PATIENCE_SECONDS, TimeUnit.SECONDS) || !ended.isEmpty()) {
-                throw new IllegalStateException("not all watches have a snapshot; ended: " + ended);
+                throw new IllegalStateException("not all watches received their snapshot; closed watches: " + ended);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while watches begin", e);
+            throw new IllegalStateException("interrupted while opening watches", e);
         }
     }
 

@@ -56,7 +56,7 @@ final class FanOut implements AutoCloseable {
                 }
             }));
         }
-        await(synced, "have a snapshot");
+        await(synced, "their snapshot");
     }
 
     private void told(int number, int size, long atNanos) {
@@ -73,7 +73,7 @@ final class FanOut implements AutoCloseable {
         Round next = new Round(watches.size());
         round = next;
         change.run();
-        await(next.left, "were told of a change");
+        await(next.left, "a change");
         long[] told = next.atNanos.clone();
         Arrays.sort(told);
         return told;
@@ -87,10 +87,10 @@ final class FanOut implements AutoCloseable {
     private void await(CountDownLatch latch, String what) {
         try {
             if (!latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException(latch.getCount() + " watches: not all " + what);
+                throw new IllegalStateException(latch.getCount() + " watches did not receive " + what);
             }
             if (end != null) {
-                throw new IllegalStateException("a watch has ended: " + end);
+                throw new IllegalStateException("a watch was closed: " + end);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

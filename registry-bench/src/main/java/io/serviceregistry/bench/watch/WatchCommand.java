@@ -36,8 +36,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts three nodes, opens watches of one service on one of them, and changes an instance again and again.",
-            "Writer, watches and nodes share the machine. Latencies count from the call that makes the change."
+            "Starts three nodes, opens many watches of one service on one of them, and repeatedly" + " updates an instance.",
+            "The writer, watches and nodes share the machine. Latency is measured from the start of" + " the update call."
         })
 public final class WatchCommand implements Callable<Integer> {
     private static final String SERVICE = "watched";
@@ -46,19 +46,19 @@ public final class WatchCommand implements Callable<Integer> {
 
     private static final Duration WAIT = Duration.ofSeconds(60);
 
-    @Option(names = "--watches", defaultValue = "1000", description = "On one node (${DEFAULT-VALUE}).")
+    @Option(names = "--watches", defaultValue = "1000", description = "Number of watches, all on one node (${DEFAULT-VALUE}).")
     private int watches;
 
-    @Option(names = "--instances", defaultValue = "2000", description = "Of the service (${DEFAULT-VALUE}).")
+    @Option(names = "--instances", defaultValue = "2000", description = "Instances of the watched service (${DEFAULT-VALUE}).")
     private int instances;
 
-    @Option(names = "--changes", defaultValue = "200", description = "Measured (${DEFAULT-VALUE}).")
+    @Option(names = "--changes", defaultValue = "200", description = "Number of measured updates (${DEFAULT-VALUE}).")
     private int changes;
 
-    @Option(names = "--warm-up", defaultValue = "200", description = "Changes before that (${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", defaultValue = "200", description = "Number of warm-up updates (${DEFAULT-VALUE}).")
     private int warmUp;
 
-    @Option(names = "--leader", description = "The watches are on the leader; on a follower otherwise.")
+    @Option(names = "--leader", description = "Open the watches on the leader instead of a follower.")
     private boolean leader;
 
     /** Number of updates made so far. Makes each update unique, because an update that repeats the current value produces no event. */
@@ -87,7 +87,7 @@ public final class WatchCommand implements Callable<Integer> {
                     .filter(id -> id.equals(leading) == leader)
                     .findFirst()
                     .orElseThrow();
-            out.printf("%d watches on %s, %s%n", watches, node, leader ? "which leads" : "a follower");
+            out.printf("%d watches on %s, %s%n", watches, node, leader ? "the leader" : "a follower");
             out.flush();
             register(client);
             Jcmd jcmd = new Jcmd(java.javaHome(), cluster.process(node).pid());

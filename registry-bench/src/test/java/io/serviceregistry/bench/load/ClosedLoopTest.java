@@ -15,12 +15,12 @@ class ClosedLoopTest {
         AtomicInteger calls = new AtomicInteger();
         Caller caller = completion -> {
             if (calls.incrementAndGet() == 10) {
-                throw new IllegalStateException("asked ten times");
+                throw new IllegalStateException("called ten times");
             }
             completion.succeeded(1);
         };
 
         assertThatThrownBy(() -> ClosedLoop.run(List.of(caller), Phases.ofSeconds(0, 50)))
-                .hasMessage("asked ten times");
+                .hasMessage("called ten times");
     }
 }

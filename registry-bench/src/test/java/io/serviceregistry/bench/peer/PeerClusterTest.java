@@ -32,7 +32,7 @@ class PeerClusterTest {
     @Test
     void etcdHoldsWhatTheLoadCounts() {
         if (!Files.isExecutable(EtcdContender.DEBIAN_PROGRAM)) {
-            System.err.println("SKIPPED: PeerClusterTest needs " + EtcdContender.DEBIAN_PROGRAM
+            System.err.println("SKIPPED: the etcd load test needs " + EtcdContender.DEBIAN_PROGRAM
                     + ", which Debian's package etcd-server installs");
         }
         assumeTrue(Files.isExecutable(EtcdContender.DEBIAN_PROGRAM), "no etcd: Debian's package is etcd-server");
