@@ -1,19 +1,19 @@
-# The registry in containers on one machine; docs/deploy.md says more.
+# Runs the registry in containers on one machine. See docs/deploy.md.
 #
 #   docker compose up --build                                           three nodes: 127.0.0.1:7401, 7402, 7403
-#   docker compose --env-file cluster-config/docker/five.env up --build  five, as a project of its own
-#   docker compose --profile demo up --build                            and services that find each other
-#   docker compose --profile agent up --build                           and a plain nginx, registered and checked by an agent
-#   docker compose --profile observe up --build                         and Prometheus on 9090, Grafana on 3000
+#   docker compose --env-file cluster-config/docker/five.env up --build  five nodes, as a separate project
+#   docker compose --profile demo up --build                            plus example services
+#   docker compose --profile agent up --build                           plus a plain nginx, registered and checked by an agent
+#   docker compose --profile observe up --build                         plus Prometheus on 9090, Grafana on 3000
 #
-# For docker compose, and docker-compose from 1.29 on.
+# Works with docker compose, and with docker-compose 1.29 or later.
 #
-#   JRE_IMAGE, BUILD_IMAGE  other base images
-#   PREBUILT=1              take what `mvn -Dquick package` has built, instead of building with Maven in a container
+#   JRE_IMAGE, BUILD_IMAGE  override the base images
+#   PREBUILT=1              use the jars from `mvn -Dquick package` instead of building with Maven in a container
 #   PORTS=17                publish the nodes at 17401, 17501 and so on instead of 7401, 7501
 #   CLUSTER=five            the configuration of five nodes; set by five.env, together with the profile
 
-# Of the services with one image the first builds it, for all: several builds of one name at a time get in each other's way.
+# Only the first service that uses an image builds it, because concurrent builds of the same image name conflict.
 x-build: &build
   context: .
   dockerfile: cluster-config/docker/Dockerfile
@@ -22,7 +22,7 @@ x-build: &build
     BUILD_IMAGE: ${BUILD_IMAGE:-maven:3.9-eclipse-temurin-25}
     PREBUILT: ${PREBUILT:-}
 
-# What a container may do: nothing that it does not need.
+# Least-privilege settings for containers.
 x-confined: &confined
   read_only: true
   tmpfs: [/tmp]
@@ -35,18 +35,19 @@ x-confined: &confined
 x-node: &node
   <<: *confined
   image: service-registry:${IMAGE_TAG:-local}
-  # After a crash and after a start of the machine; not after `stop`. The engine waits longer before each new start.
+  # Restart after a crash or a reboot, but not after `stop`. Docker backs off between restarts.
   restart: unless-stopped
-  # Longer than the three steps of stopping may take together (stop.drain, .leadership, .close), and a second for each.
+  # Longer than the sum of the shutdown timeouts (stop.drain, stop.leadership, stop.close) plus one second each.
   stop_grace_period: 25s
-  # The Java heap may grow to half of it. No limit of CPU: a node that is held back for an election's time loses the leadership.
+  # The Java heap may grow to half of this limit. There is no CPU limit, because a leader that is throttled for an
+  # election timeout loses its leadership.
   mem_limit: 1g
   pids_limit: 1024
-  # A file for each connection; half of them may be watches (watch.max-watches).
+  # Each connection needs a file descriptor; half of them may be watches (watch.max-watches).
   ulimits: { nofile: 16384 }
 
 x-environment: &environment
-  # So that `docker compose exec n1 registryctl cluster status` finds the nodes.
+  # Lets `docker compose exec n1 registryctl cluster status` find the nodes.
   REGISTRY_ADDRESSES: n1:7401,n2:7402,n3:7403
   # A node that returns with an empty volume is replaced while a majority of the nodes runs.
   REGISTRY_MEMBERSHIP_AUTO_REPLACE: "true"
@@ -91,8 +92,8 @@ services:
     ports: ["127.0.0.1:${PORTS:-7}403:7403", "127.0.0.1:${PORTS:-7}503:7503"]
     volumes: ["./cluster-config/docker/${CLUSTER:-three}.yaml:/etc/registry/node.yaml:ro", "n3:/var/lib/registry"]
 
-  # A cluster has its members from its first start on: these two do not join three that are there. Without
-  # CLUSTER=five they end and say that they are no members.
+  # n4 and n5 do not join an existing three-node cluster, because the member list applies only at bootstrap. Without
+  # CLUSTER=five they exit with an error that they are not members.
   n4:
     <<: *node
     profiles: [five]
@@ -141,7 +142,7 @@ services:
     pids_limit: 1024
     environment: *environment
     volumes: ["./cluster-config/agent/nginx.yaml:/etc/registry/agent/nginx.yaml:ro"]
-    # It stops before these, and has the time to drain.
+    # The agent stops before these services, so that it has time to drain.
     depends_on: [nginx, n1, n2, n3]
     stop_grace_period: 25s
 
@@ -160,7 +161,8 @@ services:
       - ./cluster-config/docker/targets-${CLUSTER:-three}.yml:/etc/prometheus/targets.yml:ro
       - prometheus:/prometheus
 
-  # Whoever reaches it may look; only the administrator, whose password is set on the first login, may change anything.
+  # Anonymous users have read-only access. Only the administrator, whose password is set at the first login, can make
+  # changes.
   grafana:
     image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.0}
     profiles: [observe]

@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
 
   <name>Service registry</name>
-  <description>A clustered service registry: every registration, renewal and expiry is agreed on through Raft.</description>
+  <description>A clustered service registry: every registration, renewal and expiry is replicated through Raft.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -37,10 +37,10 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <!-- Fixed, so that two builds of one commit give the same bytes. -->
+    <!-- A fixed timestamp makes builds reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What runs in production. -->
+    <!-- Versions of runtime dependencies. -->
     <armeria.version>1.36.0</armeria.version>
     <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
     <grpc.version>1.85.1</grpc.version>
@@ -63,42 +63,48 @@
     <slf4j.version>2.0.18</slf4j.version>
     <zookeeper.version>3.9.6</zookeeper.version>
 
-    <!-- What the starter is compiled and tested with, and tested with again; Spring Cloud's release train goes with each. -->
+    <!-- The starter is compiled and tested with Spring Boot 3, and tested again with 4, each with its Spring Cloud
+         release train. -->
     <spring.version>6.2.19</spring.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-cloud-for-boot-3.version>2025.0.3</spring-cloud-for-boot-3.version>
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
     <spring-cloud-for-boot-4.version>2025.1.5</spring-cloud-for-boot-4.version>
 
-    <!-- What generates, checks and tests it. -->
+    <!-- Versions of code generators, linters and test libraries. -->
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <error-prone.version>2.42.0</error-prone.version>
     <junit.version>5.14.4</junit.version>
-    <!-- The last with Jackson 2, as here. -->
+    <!-- The last version that uses Jackson 2, as this project does. -->
     <kubernetes-model.version>7.9.0</kubernetes-model.version>
     <nullaway.version>0.14.3</nullaway.version>
     <swagger-parser.version>2.1.48</swagger-parser.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <playwright.version>1.62.0</playwright.version>
-    <!-- The newest generator whose Linux binary is published; its code runs on later gRPC. -->
+    <!-- The newest generator with a published Linux binary. Its output also runs on later gRPC versions. -->
     <protoc-gen-grpc-java.version>1.83.0</protoc-gen-grpc-java.version>
 
-    <!-- Flags of every test JVM. Without useCacheForAllThreads=false Ratis' Netty hoards direct memory per thread. -->
+    <!-- Options of every test JVM. Without useCacheForAllThreads=false, Ratis' Netty caches direct memory for every
+         thread. -->
     <test.jvm.heap>-Xmx1g</test.jvm.heap>
-    <!-- From JDK 24 on, what Netty does is reported on every start unless it is allowed. JDK 17 takes the flags too. -->
+    <!-- JDK 24 and later warn about Netty's native and Unsafe access unless it is allowed. JDK 17 accepts these flags
+         too. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm.access>
-    <!-- At a time. They wait most of it: for elections, leases, processes. Each has ports and directories of its own. -->
+    <!-- Number of cluster test JVMs that run in parallel. They mostly wait for elections, leases and processes, and
+         each has its own ports and directories. -->
     <cluster.test.forks>2</cluster.test.forks>
-    <!-- The optimizing compiler would take a processor for code that runs for seconds. Maven's own JVM: .mvn/jvm.config. -->
+    <!-- C1 only: C2 would occupy a processor for code that runs for seconds. For Maven's own JVM, see
+         .mvn/jvm.config. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
     <test.jvm.args>${test.jvm.heap} ${test.jvm.compiler} ${test.jvm.access} -Dorg.apache.ratis.thirdparty.io.netty.allocator.useCacheForAllThreads=false</test.jvm.args>
   </properties>
 
   <dependencyManagement>
     <dependencies>
-      <!-- The first import wins: Netty and Protobuf before gRPC, which brings its own wishes for both. -->
+      <!-- The first import wins, so Netty and Protobuf come before gRPC, whose BOM may manage other versions of
+           both. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -135,8 +141,8 @@
         <scope>import</scope>
       </dependency>
 
-      <!-- Without native code for five platforms: the JDK's TLS will do, nothing here is compressed by Brotli, and gRPC would
-           take the native transports for its own servers as soon as they are there. -->
+      <!-- Excludes native libraries for five platforms. The JDK's TLS is sufficient, Brotli is unused, and gRPC would
+           switch its own servers to the native transports if they were on the class path. -->
       <dependency>
         <groupId>com.linecorp.armeria</groupId>
         <artifactId>armeria</artifactId>
@@ -175,7 +181,7 @@
         <version>${proto-google-common-protos.version}</version>
       </dependency>
 
-      <!-- Not used by our code: only so that all paths to them agree. -->
+      <!-- Transitive dependencies only, managed here so that their versions converge. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
@@ -193,7 +199,7 @@
         <version>${gson.version}</version>
       </dependency>
 
-      <!-- Our own modules. -->
+      <!-- This project's modules. -->
       <dependency>
         <groupId>io.serviceregistry</groupId>
         <artifactId>registry-proto</artifactId>
@@ -297,13 +303,14 @@
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
       </dependency>
-      <!-- Templates of registryctl: 81 KB without dependencies, BSD, kept by Michael Bayne. Unlike FreeMarker's, its templates run no code. -->
+      <!-- Template engine of registryctl: 81 KB, no dependencies, BSD license, maintained by Michael Bayne. Unlike
+           FreeMarker, its templates cannot run code. -->
       <dependency>
         <groupId>com.samskivert</groupId>
         <artifactId>jmustache</artifactId>
         <version>${jmustache.version}</version>
       </dependency>
-      <!-- A browser's library as a jar; of what is shipped only its one module is part. -->
+      <!-- A JavaScript library packaged as a jar. Only its single module file is shipped. -->
       <dependency>
         <groupId>org.webjars.npm</groupId>
         <artifactId>preact</artifactId>
@@ -376,7 +383,7 @@
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.4.1</version>
           <executions>
-            <!-- So that no jar of an earlier version stays on the class path. -->
+            <!-- Empties the distribution, so that no jar of an earlier version stays on the class path. -->
             <execution>
               <id>empty-dist</id>
               <phase>prepare-package</phase>
@@ -454,10 +461,10 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <!-- Since 3.16 it also notices dependencies that an earlier build changed. -->
+          <!-- Since 3.16 the plugin also detects dependencies that an earlier build changed. -->
           <version>3.16.0</version>
           <configuration>
-            <!-- The lint profile runs every check, as an error. -->
+            <!-- The lint profile enables all warnings and treats them as errors. -->
             <showWarnings>false</showWarnings>
             <proc>none</proc>
           </configuration>
@@ -496,7 +503,7 @@
             <silent>true</silent>
           </configuration>
           <executions>
-            <!-- A module that names the three plugins jar, clean, dependency (in this order) gets target/dist/lib. -->
+            <!-- A module gets target/dist/lib by declaring the jar, clean and dependency plugins, in this order. -->
             <execution>
               <id>dist-dependencies</id>
               <phase>package</phase>
@@ -535,7 +542,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- Simulations allocate much and have one thread: the serial collector saves a third of their time. -->
+            <!-- Simulations are single-threaded and allocate heavily; the serial collector saves a third of their
+                 time. -->
             <argLine>${test.jvm.args} -XX:+UseSerialGC -Xms1g</argLine>
             <forkCount>2</forkCount>
             <includes>
@@ -578,7 +586,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- Tests that need what not every machine has: see the profiles of the modules. -->
+        <!-- Adds tests that need tools which not every machine has. See the profiles of the modules. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
@@ -593,7 +601,8 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
               </includes>
-              <!-- Removes unused imports too; the step of that name brings another formatter for each JDK. -->
+              <!-- Also removes unused imports. The removeUnusedImports step would download another formatter for each
+                   JDK. -->
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
               </palantirJavaFormat>
@@ -635,7 +644,7 @@
                       <exclude>log4j:log4j</exclude>
                       <exclude>org.slf4j:slf4j-simple</exclude>
                       <exclude>junit:junit</exclude>
-                      <!-- A second copy of gRPC and Netty beside the unshaded one. -->
+                      <!-- This would add a second copy of gRPC's transport and Netty next to the unshaded one. -->
                       <exclude>io.grpc:grpc-netty-shaded</exclude>
                     </excludes>
                   </bannedDependencies>
@@ -649,7 +658,7 @@
   </build>
 
   <profiles>
-    <!-- `mvn -Dquick package`: what runs, in a minute, for who wants to use it. No tests, and no checks of the code. -->
+    <!-- `mvn -Dquick package`: builds the runnable programs in about a minute, without tests or lint checks. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -661,7 +670,7 @@
         <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
-    <!-- What applications use, with sources and Javadoc, as repositories want it: `mvn -Dquick -Prelease -pl … -am deploy`. -->
+    <!-- Adds the source and Javadoc jars that Maven repositories require: `mvn -Dquick -Prelease -pl … -am deploy`. -->
     <profile>
       <id>release</id>
       <build>
@@ -786,7 +795,8 @@
                 <showWarnings>true</showWarnings>
                 <failOnWarning>true</failOnWarning>
                 <compilerArgs>
-                  <!-- try: a resource that is only closed marks a scope. The others are noise without a module path. -->
+                  <!-- try: resources that are never referenced are used as scopes. The other warnings are noise without
+                       a module path. -->
                   <arg>-Xlint:all,-processing,-serial,-try,-classfile</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>

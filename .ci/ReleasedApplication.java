@@ -20,11 +20,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * An application as somebody wrote it for the released client library, with default settings: .ci/released-programs compiles and
- * runs it against that library, while today's nodes take the place of the released ones.
+ * An application written for the released client library, with default settings. .ci/released-programs compiles and runs it
+ * against that library while the cluster is upgraded from the release to the current version.
  *
- * <p>It keeps instances with short leases registered, and registers, looks up, watches and deregisters others one after the other.
- * The first call that fails, and the first answer that is not what was acknowledged, ends it with a stack trace.
+ * <p>Keeps instances with short leases registered, and sequentially registers, looks up, watches and deregisters others.
+ * Exits with a stack trace at the first failed call, or the first response that contradicts an acknowledged write.
  */
 final class ReleasedApplication {
     private static final int KEPT = 50;
@@ -44,7 +44,7 @@ final class ReleasedApplication {
         this.watch = client.watch(WatchQuery.of("kept", "passing"));
     }
 
-    /** Runs until there is a file. */
+    /** Runs until the file named by the first argument exists. */
     public static void main(String[] arguments) throws Exception {
         Path end = Path.of(arguments[0]);
         try (RegistryClient client =
@@ -68,14 +68,14 @@ final class ReleasedApplication {
             if (acknowledged.size() > AT_ONCE) {
                 deregister();
             }
-            check(leases().equals(leases), "a kept instance was registered again");
+            check(leases().equals(leases), "an auto-renewed instance was registered again");
             Thread.sleep(PACE.toMillis());
         }
         registrations.forEach(Registration::close);
         while (!acknowledged.isEmpty()) {
             deregister();
         }
-        await(() -> watch.current().all().isEmpty(), "the watch was not told that all have left");
+        await(() -> watch.current().all().isEmpty(), "the watch did not report the removal of all instances");
         System.out.println("registered " + count + " more, one after the other; the longest call took " + longest.toMillis() + " ms");
     }
 
@@ -84,14 +84,14 @@ final class ReleasedApplication {
         timed(() -> client.register(InstanceSpec.of(key).withLease(LeasePolicy.withoutTtl())));
         acknowledged.add(key);
         lookAround();
-        await(() -> watch.current().find(key).isPresent(), "the watch was not told of " + key);
+        await(() -> watch.current().find(key).isPresent(), "the watch did not report " + key);
     }
 
     private void deregister() throws InterruptedException {
         InstanceKey key = acknowledged.remove();
         timed(() -> client.deregister(key));
         lookAround();
-        await(() -> watch.current().find(key).isEmpty(), "the watch was not told that " + key + " has left");
+        await(() -> watch.current().find(key).isEmpty(), "the watch did not report the removal of " + key);
     }
 
     private void lookAround() {
@@ -100,11 +100,11 @@ final class ReleasedApplication {
         check(found.equals(new TreeSet<>(acknowledged)), "acknowledged " + acknowledged + ", and found " + found);
     }
 
-    /** The leases of what is kept, none of which has ever lapsed. */
+    /** Returns the lease ids of the auto-renewed instances, after checking that none has ever expired. */
     private List<Long> leases() {
         List<Instance> kept = timed(() -> client.discover(ServiceQuery.of("kept"))).instances();
-        check(kept.size() == KEPT, kept.size() + " of " + KEPT + " kept instances are healthy");
-        check(kept.stream().allMatch(each -> each.lapses() == 0), "a kept lease has lapsed: " + kept);
+        check(kept.size() == KEPT, kept.size() + " of " + KEPT + " auto-renewed instances are healthy");
+        check(kept.stream().allMatch(each -> each.lapses() == 0), "an auto-renewed lease has expired: " + kept);
         return kept.stream().map(Instance::leaseId).toList();
     }
 

@@ -1,13 +1,13 @@
-# For the scripts that run programs of this checkout: builds what is missing or older than its sources. Sourced by them.
+# Functions that rebuild missing or stale modules. Sourced by the scripts that run programs from this checkout.
 
-# Whether the jars of a module are there and newer than the sources of the modules that they are made of. The folder of the jars is
-# made anew by every build, so its own time is that of the build.
+# Returns true if a module's jars exist and are newer than the sources of all modules that they contain. Every build
+# recreates the jar directory, so its modification time is the build time.
 is_built() {
   local lib=$checkout/$1/target/dist/lib module sources=("$checkout/pom.xml")
   [ -d "$lib" ] || return 1
   for module in "$1" registry-proto registry-checks registry-client registry-testkit; do
     case $1:$module in
-      # These have nothing of those.
+      # The module on the left does not contain the one on the right.
       registry-node:registry-client | registry-bench:registry-checks | */examples:registry-checks) ;;
       # Only registry-bench contains the test kit.
       registry-node:registry-testkit | registry-cli:registry-testkit | */examples:registry-testkit) ;;
@@ -17,7 +17,7 @@ is_built() {
   [ -z "$(find "${sources[@]}" -newer "$lib" -print -quit)" ]
 }
 
-# Those of the modules that are not. Others stay as they are: nodes may be running from them.
+# Prints the modules that need a build. The others must not be rebuilt, because nodes may be running from their jars.
 not_built() {
   local module
   for module in "$@"; do
@@ -25,7 +25,7 @@ not_built() {
   done
 }
 
-# Says how far Maven is, whose output it reads.
+# Reads Maven's output from standard input and prints progress messages.
 tell_progress() {
   local line downloads=0
   while IFS= read -r line; do
@@ -42,7 +42,7 @@ tell_progress() {
   done
 }
 
-# build_distribution PROGRAM MODULE...   as messages of this program
+# build_distribution PROGRAM MODULE...: builds the stale modules. PROGRAM is the prefix of messages.
 build_distribution() {
   local program=$1 stale log=$checkout/registry-proto/target/build.log began=$SECONDS
   shift
@@ -52,7 +52,7 @@ build_distribution() {
     return 1
   }
   mkdir -p "${log%/*}"
-  # One of several started at once builds; the others wait and find it done.
+  # If several scripts start at once, one builds while the others wait for the lock.
   exec 9>"${log%.log}.lock"
   ! command -v flock >/dev/null || flock 9
   stale=$(not_built "$@")
@@ -60,12 +60,12 @@ build_distribution() {
     local command=(mvn -B -Dstyle.color=never -Dquick -pl "$(paste -sd , - <<<"$stale")" -am package)
     {
       printf '%s: building first: %s\n' "$program" "${command[*]}"
-      printf '  takes a minute on two cores; the very first build also downloads what it needs\n'
+      printf '  takes a minute on two cores; the first build also downloads dependencies\n'
     } >&2
-    # Standard output is for answers only; nothing here asks for input.
+    # Standard output is reserved for the program's own output, and the build needs no input.
     if ! (cd "$checkout" && "${command[@]}" </dev/null 9>&-) 2>&1 | tee "$log" | tell_progress >&2; then
       grep -m 20 '^\[ERROR\]' "$log" >&2 || tail -n 20 "$log" >&2
-      printf '%s: the build failed; all that it said is in %s\n' "$program" "$log" >&2
+      printf '%s: the build failed; its full output is in %s\n' "$program" "$log" >&2
       return 1
     fi
     printf '  built in %s s\n' $((SECONDS - began)) >&2

@@ -13,11 +13,11 @@
   <artifactId>registry-bench</artifactId>
 
   <name>Service registry: bench</name>
-  <description>Load against real clusters, peers side by side, and fault runs with their checkers.</description>
+  <description>Load tests, comparisons with other systems, and fault injection with history checkers.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.bench</java.module.name>
-    <!-- Each puts load on a cluster, and judges how that bears it. -->
+    <!-- Run cluster tests one at a time, because each measures how a cluster behaves under load. -->
     <cluster.test.forks>1</cluster.test.forks>
   </properties>
 
@@ -74,7 +74,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
     </dependency>
-    <!-- The client of a peer in comparisons, from its makers (1.6 MB). It speaks by plain NIO. -->
+    <!-- The official ZooKeeper client (1.6 MB), for comparisons. It uses plain NIO, so Netty is excluded. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -118,7 +118,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- As in registry-proto: the generator never removes what a changed schema no longer has. -->
+          <!-- Deletes stale generated code after a schema change, as in registry-proto. -->
           <execution>
             <id>forget-stale-code</id>
             <phase>initialize</phase>
@@ -130,7 +130,7 @@
                 <dependset>
                   <sources>
                     <fileset dir="${project.basedir}/src/main/proto"/>
-                    <!-- Deleting a schema changes only the time of its directory. -->
+                    <!-- Deleting a schema file changes only the modification time of its directory. -->
                     <dirset dir="${project.basedir}/src/main/proto"/>
                   </sources>
                   <targetfileset dir="${project.build.directory}">
@@ -177,7 +177,7 @@
   </build>
 
   <profiles>
-    <!-- What tests need: `mvn -Dquick` does without. -->
+    <!-- Test dependencies, which `mvn -Dquick` skips. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -186,7 +186,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Test scope only, so that the node's distribution is there before our cluster tests run it as processes. -->
+        <!-- Test scope only: ensures that the node's distribution is built before the cluster tests run it. -->
         <dependency>
           <groupId>io.serviceregistry</groupId>
           <artifactId>registry-node</artifactId>
@@ -198,7 +198,7 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- Test scope only: how tests run, and how their nodes start quickly. -->
+        <!-- Test scope only: shared test configuration, and support for starting nodes quickly. -->
         <dependency>
           <groupId>io.serviceregistry</groupId>
           <artifactId>registry-client</artifactId>

@@ -4,14 +4,14 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Without the parent: this manages only the registry's own modules and the Protobuf runtime. -->
+  <!-- Has no parent, so that it manages only the registry's own modules and the Protobuf runtime. -->
   <groupId>io.serviceregistry</groupId>
   <artifactId>registry-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Service registry: versions</name>
-  <description>One version for all modules that applications use.</description>
+  <description>Bill of materials for the modules that applications use.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -36,7 +36,7 @@
         <artifactId>registry-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- For tests. -->
+      <!-- For the tests of applications. -->
       <dependency>
         <groupId>io.serviceregistry</groupId>
         <artifactId>registry-test</artifactId>
@@ -64,7 +64,8 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- As in the other modules: the default of Maven 3.8 wants another form of altDeploymentRepository. -->
+        <!-- The same version as in the other modules. Maven 3.8's default version expects another syntax for
+             altDeploymentRepository. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>

@@ -12,11 +12,11 @@
 
   <artifactId>registry-cli</artifactId>
   <name>Service registry: registryctl</name>
-  <description>Operator commands and the local cluster; runs the node from its distribution, as a process.</description>
+  <description>The command-line tool for operators. Also runs a local cluster of node processes.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.cli</java.module.name>
-    <!-- Each starts clusters as users do, which takes all processors. -->
+    <!-- Run cluster tests one at a time, because each starts full clusters that use all processors. -->
     <cluster.test.forks>1</cluster.test.forks>
   </properties>
 
@@ -30,7 +30,8 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-core</artifactId>
     </dependency>
-    <!-- For the agent: checks, its API and Docker, its files. The node has the same three. -->
+    <!-- For the agent's health checks, HTTP API, Docker client and configuration files. The node uses the same
+         three. -->
     <dependency>
       <groupId>io.serviceregistry</groupId>
       <artifactId>registry-checks</artifactId>
@@ -95,7 +96,7 @@
   </build>
 
   <profiles>
-    <!-- What tests need: `mvn -Dquick` does without. -->
+    <!-- Test dependencies, which `mvn -Dquick` skips. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -104,7 +105,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Test scope only: a real registry in the test's own JVM, and what releases promised. -->
+        <!-- Test scope only: an embedded registry, and the compatibility checks against earlier releases. -->
         <dependency>
           <groupId>io.serviceregistry</groupId>
           <artifactId>registry-node</artifactId>
@@ -116,7 +117,7 @@
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
-        <!-- Test scope only: a node that does what a test says. -->
+        <!-- Test scope only: a scripted fake node. -->
         <dependency>
           <groupId>io.serviceregistry</groupId>
           <artifactId>registry-client</artifactId>

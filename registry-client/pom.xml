@@ -12,7 +12,7 @@
 
   <artifactId>registry-client</artifactId>
   <name>Service registry: client</name>
-  <description>The library that applications embed.</description>
+  <description>The Java client library for applications.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.client</java.module.name>
@@ -31,7 +31,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
       <exclusions>
-        <!-- Annotations for Android's tools, on classes that applications do not compile against. -->
+        <!-- Android lint annotations, used only on classes that applications do not compile against. -->
         <exclusion>
           <groupId>com.google.android</groupId>
           <artifactId>annotations</artifactId>
@@ -54,7 +54,8 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Only for io.serviceregistry.client.metrics: who uses that package has Micrometer, and nobody else needs it. -->
+    <!-- Optional: only io.serviceregistry.client.metrics needs it, and users of that package already have
+         Micrometer. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -64,7 +65,7 @@
 
   <build>
     <plugins>
-      <!-- For the cluster tests of the examples: a cluster of real processes. -->
+      <!-- The test jar lets the cluster tests of the examples start real node processes. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -81,7 +82,7 @@
   </build>
 
   <profiles>
-    <!-- One at a time: these long forms judge what node processes bear. -->
+    <!-- Run the long tests one at a time, because they measure how node processes behave under load. -->
     <profile>
       <id>long-form</id>
       <activation>
@@ -93,7 +94,7 @@
         <cluster.test.forks>1</cluster.test.forks>
       </properties>
     </profile>
-    <!-- What tests need: `mvn -Dquick` does without. -->
+    <!-- Test dependencies, which `mvn -Dquick` skips. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -102,7 +103,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Test scope only: a real cluster in the test's own JVM. Nothing that ships depends on the node. -->
+        <!-- Test scope only: an embedded cluster. The shipped client does not depend on the node. -->
         <dependency>
           <groupId>io.serviceregistry</groupId>
           <artifactId>registry-node</artifactId>
@@ -159,7 +160,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
-              <!-- What reaches the class path of an application; the reasons are in docs/adr/0014. -->
+              <!-- Allowlist of the dependencies that applications inherit. docs/adr/0014 gives the reasons. -->
               <execution>
                 <id>enforce-what-applications-get</id>
                 <goals>
@@ -168,7 +169,7 @@
                 <configuration>
                   <rules>
                     <bannedDependencies>
-                      <message>Applications would get a dependency that docs/adr/0014 does not name. Do without, or name it.</message>
+                      <message>Applications would get a dependency that docs/adr/0014 does not list. Remove it, or add it there and here.</message>
                       <excludes>
                         <exclude>*:*:*:*:compile</exclude>
                         <exclude>*:*:*:*:runtime</exclude>
@@ -215,7 +216,7 @@
 
                         <include>org.slf4j:slf4j-api</include>
 
-                        <!-- Optional, so only of applications that have it themselves. -->
+                        <!-- Optional, so present only in applications that declare it themselves. -->
                         <include>io.micrometer:micrometer-core</include>
                         <include>io.micrometer:micrometer-commons</include>
                         <include>io.micrometer:micrometer-observation</include>

@@ -12,7 +12,7 @@
 
   <artifactId>registry-node</artifactId>
   <name>Service registry: node</name>
-  <description>The server: one replicated state machine, and the doors to it.</description>
+  <description>The server: a replicated state machine and its APIs.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.node</java.module.name>
@@ -142,7 +142,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- What the pages of /ui use, beside them, under a path without a version. -->
+          <!-- Unpacks the web UI's JavaScript library next to the UI's files, under a path without a version. -->
           <execution>
             <id>ui-libraries</id>
             <phase>process-resources</phase>
@@ -169,7 +169,7 @@
   </build>
 
   <profiles>
-    <!-- What tests need: `mvn -Dquick` does without. -->
+    <!-- Test dependencies, which `mvn -Dquick` skips. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -198,7 +198,7 @@
           <artifactId>archunit-junit5</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- What is written for Kubernetes is read by its own model, which knows every field. -->
+        <!-- Validates the Kubernetes manifests against model classes that define every field. -->
         <dependency>
           <groupId>io.fabric8</groupId>
           <artifactId>kubernetes-model-apps</artifactId>
@@ -219,7 +219,7 @@
           <artifactId>kubernetes-model-policy</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Makes certificates, also those that no authority should make. -->
+        <!-- Generates test certificates, including invalid ones. -->
         <dependency>
           <groupId>io.netty</groupId>
           <artifactId>netty-pkitesting</artifactId>
@@ -237,7 +237,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- Tests of the pages in a browser. Its driver is 200 MB large, so that only who runs them has to load it. -->
+    <!-- Browser tests of the web UI. In a profile so that the 200 MB driver is downloaded only to run them. -->
     <profile>
       <id>browser</id>
       <activation>
@@ -272,7 +272,8 @@
               </execution>
             </executions>
           </plugin>
-          <!-- A name that no other build takes for a test: its classes may still lie there. -->
+          <!-- These tests have a suffix that other builds do not match, because their compiled classes may remain in
+               target. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>

@@ -43,10 +43,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!--
-            The generator adds and replaces, but never removes: the class of a message that was renamed would stay
-            and no longer compile. So a changed schema starts it afresh; without a change nothing is generated.
-          -->
+          <!-- Deletes the generated code after a schema change. The generator never removes files, so the class of a
+               renamed message would remain and fail to compile. If no schema changed, nothing is generated. -->
           <execution>
             <id>forget-stale-code</id>
             <phase>initialize</phase>
@@ -58,7 +56,7 @@
                 <dependset>
                   <sources>
                     <fileset dir="${project.basedir}/src/main/proto"/>
-                    <!-- Deleting a schema changes only the time of its directory. -->
+                    <!-- Deleting a schema file changes only the modification time of its directory. -->
                     <dirset dir="${project.basedir}/src/main/proto"/>
                   </sources>
                   <targetfileset dir="${project.build.directory}">
@@ -69,7 +67,8 @@
               </target>
             </configuration>
           </execution>
-          <!-- Only if its content changed: a newer file would rebuild the jar, and recompile every module that depends on it. -->
+          <!-- Copies the descriptor only if its content changed. A newer file would rebuild the jar and recompile every
+               dependent module. -->
           <execution>
             <id>copy-descriptor</id>
             <phase>process-resources</phase>

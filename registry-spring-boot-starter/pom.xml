@@ -12,17 +12,18 @@
 
   <artifactId>registry-spring-boot-starter</artifactId>
   <name>Service registry: Spring Boot starter</name>
-  <description>Registers applications of Spring Boot 3 and 4, and finds others for Spring Cloud.</description>
+  <description>Service registration for Spring Boot 3 and 4, and discovery for Spring Cloud.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.spring</java.module.name>
-    <!-- As Spring Boot 3 has them: the parent's versions would win over its dependency management. -->
+    <!-- The versions that Spring Boot 3 uses. The parent's versions would otherwise override its dependency
+         management. -->
     <gson.version>2.13.2</gson.version>
     <logback.version>1.5.34</logback.version>
     <micrometer.version>1.15.12</micrometer.version>
     <!-- For tests only. The starter has no compile dependency on the Config client. -->
     <spring-cloud-config.version>4.3.1</spring-cloud-config.version>
-    <!-- For Javadoc, which fails where no class is public. -->
+    <!-- Includes package-private classes in Javadoc, which fails if there is no public class. -->
     <show>package</show>
   </properties>
 
@@ -50,7 +51,7 @@
       <groupId>io.serviceregistry</groupId>
       <artifactId>registry-client</artifactId>
     </dependency>
-    <!-- In the oldest version that will do: an application's own dependency management chooses a later one. -->
+    <!-- The oldest supported version. An application's own dependency management selects a later one. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-starter-loadbalancer</artifactId>
@@ -59,7 +60,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- There or not, as the application has it. -->
+    <!-- Optional: used only if the application has them. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -70,13 +71,13 @@
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- So that the compiler can read the annotations of Spring Boot's health. -->
+    <!-- Lets the compiler read the annotations on Spring Boot's health classes. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The health of Spring Boot 4, to compile against beside that of 3. -->
+    <!-- Spring Boot 4's health API, to compile against in addition to that of Spring Boot 3. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -93,7 +94,7 @@
 
   <build>
     <plugins>
-      <!-- Writes what IDEs know of the properties. -->
+      <!-- Generates the configuration property metadata for IDEs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -134,7 +135,7 @@
   </build>
 
   <profiles>
-    <!-- What tests need: `mvn -Dquick` does without. -->
+    <!-- Test dependencies, which `mvn -Dquick` skips. -->
     <profile>
       <id>checks</id>
       <activation>

@@ -1,6 +1,6 @@
-"""Real clients of Eureka, Consul and DNS live their whole life against one cluster, whose nodes are killed in turn.
+"""Tests the full life cycle of real Eureka, Consul and DNS clients against a cluster whose nodes are killed in turn.
 
-All are instances of one service, so after each step every client has to find what every other has done.
+All clients are instances of one service, so after each step every client must see the changes of all the others.
 """
 import json
 import shutil
@@ -17,7 +17,7 @@ from stage import BUILT, HERE, HOST, Cluster, call, expect, java, launch, perfor
 SERVICE = "fleet"
 PROXY = f"http://{HOST}:8500"
 SPRING = ["eureka", "consul-http", "consul-ttl"]
-# Name, whether it is installed, command, kinds of clients.
+# Each driver is a tuple of its name, whether it is installed, its command, and the kinds of clients that it runs.
 NODE = ("node", (BUILT / "node_modules").exists(), ["node", HERE / "drivers/clients.js"], ["eureka-js-client", "node-consul"])
 DRIVERS = [
     ("boot-4", True, java("boot-4", "SpringClient"), SPRING),
@@ -26,12 +26,12 @@ DRIVERS = [
     NODE,
     ("python", find_spec("consul"), [sys.executable, HERE / "drivers/python_consul.py"], ["python3-consul"]),
 ]
-# These libraries have no call for it.
+# The libraries that do not support a command, by command.
 WITHOUT = {"healthy": {"eureka-js-client"}, "maintenance": {"eureka-js-client", "eureka-client"}}
 
 
 class PrometheusJob:
-    """Reads the targets of a job of prometheus.yml."""
+    """Reads the discovered targets of a scrape job in prometheus.yml."""
 
     def __init__(self, job):
         self.job = job
@@ -44,7 +44,7 @@ class PrometheusJob:
 
 
 class Newcomer:
-    """An instance that is registered by REST."""
+    """An instance that is registered through the REST API."""
 
     def __init__(self, cluster):
         self.address = f"{HOST}:{next(PORTS)}"
@@ -78,7 +78,7 @@ class Fleet:
             self.clients = sum(threads.map(lambda row: start_clients(*row), DRIVERS), [])
         self.newcomers = []
         self.all_find(self.clients)
-        say("all find all: " + ", ".join(reader.name for reader in self.clients + self.jobs))
+        say("all clients find all instances: " + ", ".join(reader.name for reader in self.clients + self.jobs))
 
     def all_find(self, clients):
         await_found(self.clients + self.jobs, SERVICE, clients + self.newcomers)
@@ -90,7 +90,7 @@ class Fleet:
                 if client not in unable:
                     soon(lambda: client.do(command, answer))
             self.all_find(left)
-        say(f"left and returned by '{command}'")
+        say(f"instances were removed and restored with '{command}'")
 
     def be_forgotten(self):
         for client in self.clients:
@@ -98,10 +98,10 @@ class Fleet:
                 key = soon(lambda: self.cluster.instances(SERVICE))[client.address]["spec"]["key"]
                 soon(lambda: self.cluster.rest(SERVICE, "/" + quote(key["instance_id"], safe=""), "DELETE"))
         self.await_registered(self.clients)
-        say("Eureka's clients were deregistered by an operator, and have registered again")
+        say("the Eureka clients registered again after an operator deregistered them")
 
     def outlive(self, node):
-        self.await_renewals()  # whoever was about to register again has done so
+        self.await_renewals()  # lets pending re-registrations complete
         before = self.await_registered(self.clients)
         self.cluster.kill(node)
         self.newcomers.append(Newcomer(self.cluster))
@@ -111,7 +111,7 @@ class Fleet:
         for client in self.clients:
             for field in "lease_id", "lapses":
                 expect(f"{field} of {client.name}", after[client.address][field], before[client.address][field])
-        say(f"{node} is killed: all renew the leases that they had, and find a newcomer")
+        say(f"killed {node}: all clients still renew their leases and find a new instance")
         self.cluster.start(node)
         self.cluster.await_ready()
 
@@ -133,7 +133,7 @@ class Fleet:
 
     @contextmanager
     def crashing(self):
-        """Instances of another service die without a word; their leases run out while other things are tried."""
+        """Kills the instances of another service, and checks that their leases expired after the enclosed steps."""
         readers = [client for client in self.clients if client.kind in SPRING]
         doomed = start_clients(*NODE, service="doomed")
         await_found(readers, "doomed", doomed)
@@ -141,14 +141,14 @@ class Fleet:
             instance.driver.process.kill()
         yield
         await_found(readers, "doomed", [])
-        say(f"{len(doomed)} instances have crashed, and are not found any more")
+        say(f"{len(doomed)} crashed instances are no longer returned")
 
     def stop(self):
         for client in self.clients:
             client.do("stop")
         self.await_registered([])
         await_found(self.jobs, SERVICE, self.newcomers)
-        say("all have stopped, and left nothing behind")
+        say("all clients stopped and deregistered")
 
 
 def trial():
@@ -160,7 +160,7 @@ def trial():
     fleet.be_forgotten()
     fleet.leave_and_return("maintenance", "yes", "no")
     with fleet.crashing():
-        # Each in turn: so the leader dies, and the node of every client and of every check.
+        # Kill each node in turn, which covers the leader and the node that serves each client and runs each check.
         for node in Cluster.HOSTS:
             fleet.outlive(node)
         fleet.leave_and_return("healthy", "no", "yes")

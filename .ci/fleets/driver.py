@@ -1,14 +1,14 @@
-"""Commands for the programs in drivers/, which use other people's clients as applications do.
+"""Controls the driver programs in drivers/, which use third-party clients as an application would.
 
-A command is a line of the standard input. It begins with the port of the instance that it is for:
+A command is one line on the driver's standard input. It starts with the port of the instance that it addresses:
 
-    PORT start KIND SERVICE HOST URLS TTL    registers, and renews every second or so
+    PORT start KIND SERVICE HOST URLS TTL    registers, and renews about once a second
     PORT find SERVICE                        HOST:PORT of each instance that the client would call
-    PORT healthy yes|no                      what the instance says of itself
-    PORT maintenance yes|no                  Consul's maintenance mode, Eureka's override
-    PORT stop                                ends in good order
+    PORT healthy yes|no                      sets the health that the instance reports
+    PORT maintenance yes|no                  sets Consul's maintenance mode or Eureka's status override
+    PORT stop                                shuts down gracefully
 
-The answer is a line of the standard output: `ok` and what was found, or `failed` and why.
+The response is one line on standard output: `ok` and the lookup result, or `failed` and the reason.
 """
 import itertools
 import select
@@ -16,12 +16,12 @@ from subprocess import PIPE
 
 from stage import HOST, PATIENCE_SECONDS, Failure, expect, launch, soon
 
-TTL_SECONDS = 20  # outlasts an election and a client's search for another node, also on a busy machine
+TTL_SECONDS = 20  # longer than an election plus a client's failover, even on a busy machine
 PORTS = itertools.count(18001)
 
 
 class Driver:
-    """One process, which may hold several instances. One thread at a time uses it."""
+    """A driver process, which may run several instances. Not thread-safe."""
 
     def __init__(self, name, *command):
         self.name = name
@@ -32,14 +32,14 @@ class Driver:
         answered = select.select([self.process.stdout], [], [], PATIENCE_SECONDS)[0]
         answer = self.process.stdout.readline().split() if answered else []
         if not answer:
-            raise RuntimeError(f"{self.name} does not answer {words}")
+            raise RuntimeError(f"{self.name} did not respond to {words}")
         if answer[0] != "ok":
             raise Failure(f"{self.name}, {words}: {' '.join(answer)}")
         return answer[1:]
 
 
 class Instance:
-    """One instance with its client, from its start on."""
+    """A service instance and its registry client, both started by the constructor."""
 
     def __init__(self, driver, kind, service, registry):
         self.driver = driver
@@ -57,7 +57,7 @@ class Instance:
 
 
 def await_found(readers, service, instances):
-    """Until every reader has found these instances, each once, and no others."""
+    """Waits until every reader returns exactly these instances, without duplicates."""
     addresses = sorted(instance.address for instance in instances)
     for reader in readers:
         soon(lambda: expect(f"{service}, as {reader.name} finds it", sorted(reader.find(service)), addresses))

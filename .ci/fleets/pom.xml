@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Other people's programs, a profile for each class path. No module of the build: their versions are their own. -->
+<!-- Third-party programs, with one profile per class path. Not a module of the main build, so that they keep their own
+     dependency versions. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.serviceregistry</groupId>
@@ -22,7 +23,7 @@
   </build>
 
   <profiles>
-    <!-- Not for the libraries: Spring Cloud takes parts out of Netflix' client. -->
+    <!-- Not used for the plain libraries, because Spring Cloud excludes dependencies of Netflix's client. -->
     <profile>
       <id>boot</id>
       <dependencyManagement>
@@ -83,7 +84,8 @@
     </profile>
     <profile>
       <id>libraries</id>
-      <!-- The first has the newest Jackson and Guava, and Maven takes the first. -->
+      <!-- The order matters: Maven picks the first declared versions, and consul-client has the newest Jackson and
+           Guava. -->
       <dependencies>
         <dependency>
           <groupId>org.kiwiproject</groupId>

@@ -1,4 +1,4 @@
-# Only the targets are of interest.
+# The test checks only target discovery, not scraping.
 global:
   scrape_interval: 1h
 

@@ -1,7 +1,7 @@
-"""A shop of five Spring Boot services moves from a real Eureka server to the cluster and back, while a customer buys.
+"""Migrates a shop of five Spring Boot services from a real Eureka server to the cluster and back, under load.
 
-The server and the cluster are each other's peers. A service moves as it is always deployed: a new instance starts,
-with another URL of the registry, then the old one leaves. No purchase may fail, and none is tried twice.
+The server and the cluster replicate to each other as Eureka peers. Each service moves by a rolling deployment: a new
+instance starts with the other registry's URL, then the old one stops. No purchase may fail, and none is retried.
 """
 import json
 import threading
@@ -9,9 +9,9 @@ import threading
 from driver import Driver, Instance, await_found
 from stage import FAILURES, Cluster, call, expect, java, launch, perform, say, soon
 
-# Each calls the next.
+# The call chain: each service calls the next.
 SERVICES = ["storefront", "orders", "stock", "payments", "shipping"]
-# So that calls cross between the registries in both directions.
+# The migration order, chosen so that calls cross between the registries in both directions.
 MOVES = ["orders", "payments", "storefront", "shipping", "stock"]
 EUREKA = "http://10.0.0.20:8761/eureka/"
 
@@ -24,8 +24,8 @@ class EurekaServer:
             "--server.address=10.0.0.20",
             "--server.port=8761",
             f"--eureka.client.service-url.defaultZone={Cluster.EUREKA}",
-            "--eureka.server.response-cache-update-interval-ms=500",  # for 30 s
-            "--eureka.server.peer-node-read-timeout-ms=5000",  # a node answers when it has committed
+            "--eureka.server.response-cache-update-interval-ms=500",  # the default is 30 s
+            "--eureka.server.peer-node-read-timeout-ms=5000",  # a node responds only after the commit
         ]
         launch("eureka", *java("eureka-server", "EurekaServer"), *settings)
         soon(lambda: call(f"{EUREKA}apps"))
@@ -36,7 +36,7 @@ class EurekaServer:
 
 
 class Customer(threading.Thread):
-    """Buys again and again, one purchase at a time."""
+    """A thread that makes purchases continuously, one at a time."""
 
     def __init__(self, shop):
         super().__init__(daemon=True)
@@ -55,7 +55,7 @@ class Customer(threading.Thread):
             self.purchases += 1
 
     def await_purchase(self):
-        """One that begins from now on: no earlier one is under way then."""
+        """Waits for a purchase that starts after this call, so that no earlier one is still in flight."""
         enough = self.purchases + 2
         soon(lambda: expect("the customer buys", self.purchases >= enough, True))
         expect(f"{len(self.failures)} failed purchases", self.failures[:3], [])
@@ -69,12 +69,12 @@ def move(shop, service, registry, customer):
     old.do("healthy", "no")
     await_found(shop.values(), service, [new])
     customer.await_purchase()
-    expect("the way of a purchase", customer.last_way, [shop[each].address for each in SERVICES])
+    expect("the call chain of a purchase", customer.last_way, [shop[each].address for each in SERVICES])
     old.do("stop")
 
 
 def await_agreement(shop, eureka, cluster):
-    """Until both registries have the instances that run, and no others in whatever status."""
+    """Waits until both registries contain exactly the running instances, and no others in any status."""
     for service, instance in shop.items():
         await_found([eureka], service, [instance])
         soon(lambda: expect(f"{service} in the cluster", list(cluster.instances(service)), [instance.address]))
@@ -89,12 +89,12 @@ def trial():
     customer = Customer(shop)
     customer.start()
     customer.await_purchase()
-    say("the shop serves, on Eureka alone")
+    say("the shop is running on Eureka only")
 
     cluster = Cluster(REGISTRY_EUREKA_PEERS=EUREKA)
     cluster.await_ready()
     await_agreement(shop, eureka, cluster)
-    say("the cluster has learnt of the shop")
+    say("the cluster has replicated the shop's instances")
 
     for registry, name in (Cluster.EUREKA, "the cluster"), (EUREKA, "Eureka"):
         for service in MOVES:

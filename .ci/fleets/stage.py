@@ -1,4 +1,4 @@
-"""What the trials share: programs with logs, waits for conditions, and the cluster. `run` has made their network."""
+"""Shared test support: logged processes, retries and the cluster. The script `run` sets up the network."""
 import json
 import os
 import subprocess
@@ -11,15 +11,15 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 BUILT = HERE / "target"
-HOST = "10.0.0.10"  # of all services
-PATIENCE_SECONDS = 150  # on a starved machine Spring takes more than a minute to start
+HOST = "10.0.0.10"  # the address of all service instances
+PATIENCE_SECONDS = 150  # on an overloaded machine Spring takes more than a minute to start
 SILENT_SECONDS = 12
 LOG_LINES = 60
 BEGAN = time.monotonic()
 
 
 class Failure(Exception):
-    """Something is not as it should be, or not yet."""
+    """An expectation is not met, possibly only temporarily."""
 
 
 FAILURES = (Failure, OSError, HTTPException)
@@ -35,7 +35,7 @@ def expect(what, was, expected):
 
 
 def soon(attempt):
-    """Repeats a function until it does not fail, and returns its result."""
+    """Retries a function until it succeeds or the timeout expires, and returns its result."""
     end = time.monotonic() + PATIENCE_SECONDS
     tell_at = time.monotonic() + SILENT_SECONDS
     while True:
@@ -61,18 +61,18 @@ def call(url, method="GET", body=None):
 
 
 def launch(name, *command, **options):
-    """Starts a program, which writes to NAME.log."""
+    """Starts a process whose output is appended to NAME.log."""
     with open(f"{name}.log", "a") as log:
         return subprocess.Popen(command, **{"stdout": log, "stderr": log, **options})
 
 
 def java(program, main):
-    """The command for a program that `build` has made."""
+    """Returns the command line of a Java program that the script `build` has compiled."""
     return ["java", "-XX:+UseSerialGC", "-Xmn96m", f"@{BUILT / program}/arguments", f"fleets.{main}"]
 
 
 def perform(trial):
-    """Runs a trial; the ends of all logs are printed when it fails."""
+    """Runs a test, and prints the tail of every log if it fails."""
     try:
         trial()
     except Exception:
@@ -83,7 +83,7 @@ def perform(trial):
 
 
 class Cluster:
-    """Three nodes with all doors open, and defaults otherwise."""
+    """Three nodes with the Eureka, Consul and DNS APIs enabled, and default settings otherwise."""
 
     HOSTS = {"n1": "10.0.0.1", "n2": "10.0.0.2", "n3": "10.0.0.3"}
     HTTP_PORT = 7501
@@ -106,7 +106,7 @@ class Cluster:
             "node": {"id": node, "data-dir": str(Path(node).resolve())},
             "eureka": {"enabled": True},
             "consul": {"enabled": True},
-            "dns": {"enabled": True, "port": 53, "domain": "consul"},  # Prometheus asks no other port
+            "dns": {"enabled": True, "port": 53, "domain": "consul"},  # Prometheus can only query port 53
         }
         Path(f"{node}.yaml").write_text(json.dumps(config))
         program = HERE.parents[1] / "registry-node/bin/registry-node"
@@ -122,11 +122,11 @@ class Cluster:
             soon(lambda: call(f"http://{self.HOSTS[node]}:{self.HTTP_PORT}/readyz"))
 
     def rest(self, service, more="", method="GET", body=None):
-        """A call about the instances of a service, at a node that runs."""
+        """Calls the REST endpoint for a service's instances on a running node."""
         node = f"http://{self.HOSTS[next(iter(self.running))]}:{self.HTTP_PORT}"
         return json.loads(call(f"{node}/v1/namespaces/default/services/{service}/instances{more}", method, body))
 
     def instances(self, service):
-        """By host and port."""
+        """Returns the instances of a service, keyed by HOST:PORT."""
         found = self.rest(service, "?filter=all&with_lease_state=true")["instances"]
         return {each["spec"]["endpoints"][0]["uri"].split("/")[2]: each for each in found}

@@ -1,16 +1,17 @@
-# The images of the registry. The context is the checkout: docker build -f cluster-config/docker/Dockerfile .
+# The registry's container images. Build from the root of the checkout: docker build -f cluster-config/docker/Dockerfile
+# .
 #
 #   node       a node, and registryctl (the default)
-#   agent      registryctl agent, for the files in /etc/registry/agent; run it with --init, which reaps what commands leave
+#   agent      registryctl agent, for the files in /etc/registry/agent; run it with --init to reap orphaned processes
 #   example    the example services
 #
-# Built from the sources with Maven: a clean clone is enough. With the build argument PREBUILT=1 they take what
-# `mvn -Dquick package` has left in the checkout; BUILD_IMAGE may then be the runtime image, and nothing is downloaded.
-# One way for both, since the engine's old builder runs through all stages, needed or not.
+# By default the jars are built from source with Maven, so a clean clone is enough. With the build argument PREBUILT=1,
+# the jars from `mvn -Dquick package` in the checkout are used; BUILD_IMAGE may then be the runtime image, and nothing
+# is downloaded. Both modes share one build stage, because Docker's legacy builder runs even unused stages.
 
 # Debian or Ubuntu with a JRE of release 17 or later on the PATH; the scripts need bash, and openssl where TLS is required.
 ARG JRE_IMAGE=eclipse-temurin:25-jre
-# Any JDK of release 17 or later with Maven: the class files are for 17 all the same.
+# Any JDK of release 17 or later with Maven. The class files always target Java 17.
 ARG BUILD_IMAGE=maven:3.9-eclipse-temurin-25
 
 FROM ${BUILD_IMAGE} AS build
@@ -20,13 +21,13 @@ COPY . .
 RUN [ -n "$PREBUILT" ] \
     || mvn -q -B -Dquick -pl registry-node,registry-cli,registry-client/examples -am package
 
-# What all images have: a user, and the layout of a checkout, so that its scripts work here too.
+# The base of all images: a non-root user, and the directory layout of a checkout, so that the launchers work unchanged.
 FROM ${JRE_IMAGE} AS runtime
 RUN echo 'registry:x:10001:10001:service registry:/nonexistent:/usr/sbin/nologin' >> /etc/passwd \
     && echo 'registry:x:10001:' >> /etc/group
 WORKDIR /opt/registry
 COPY LICENSE NOTICE ./
-# So that Java can read and write names of files with umlauts, whatever the base image sets.
+# Lets Java handle non-ASCII file names, regardless of the base image's locale.
 ENV LC_ALL=C.UTF-8
 
 FROM runtime AS example
@@ -40,7 +41,7 @@ FROM runtime AS registryctl
 COPY registry-node/bin/ registry-node/bin/
 COPY registry-cli/bin/registryctl registry-cli/bin/registryctl
 COPY --from=build /src/registry-cli/target/dist/ registry-cli/target/dist/
-# A container may not be able to write a class archive, so the image has it.
+# Create the class archive at build time, because a container's file system may be read-only.
 RUN ln -s /opt/registry/registry-cli/bin/registryctl /usr/local/bin/registryctl \
     && [ -n "$(registry-node/bin/class-archive registryctl)" ] && rm -rf /tmp/hsperfdata_*
 
@@ -54,15 +55,15 @@ FROM registryctl AS node
 COPY cluster-config/docker/bin/ bin/
 COPY cluster-config/docker/single.yaml /etc/registry/node.yaml
 COPY --from=build /src/registry-node/target/dist/ registry-node/target/dist/
-# The archive comes from a real run of three nodes, which also shows that the image works.
+# Creating the class archive runs three real nodes, which also verifies that the image works.
 RUN mkdir -p -m 700 /var/lib/registry && chown 10001:10001 /var/lib/registry \
     && [ -n "$(registry-node/bin/class-archive node)" ] && rm -rf /tmp/hsperfdata_*
-# By its number: Kubernetes cannot tell whether a name is root.
+# A numeric id, because Kubernetes cannot verify runAsNonRoot for a user name.
 USER 10001:10001
-# Nothing else is written but /tmp: the root file system may be read-only.
+# The node writes only to this volume and /tmp, so the root file system may be read-only.
 VOLUME /var/lib/registry
 EXPOSE 7401 7501 7601 7701
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 CMD ["/opt/registry/bin/ready"]
-# The launcher becomes Java, as process 1: it gets SIGTERM, and its exit code is the container's.
+# The launcher execs Java as PID 1, so the JVM receives SIGTERM and its exit code is the container's.
 ENTRYPOINT ["/opt/registry/registry-node/bin/registry-node", "--config"]
 CMD ["/etc/registry/node.yaml"]

@@ -1,5 +1,5 @@
-# Over docker-compose.yml: TLS is required, and callers need rights. secure.env names both files; docs/deploy.md says how to
-# fill .secrets. Paths begin at the checkout.
+# Overlay for docker-compose.yml that requires TLS and enforces access control. secure.env selects both files, and
+# docs/deploy.md explains how to create .secrets. Paths are relative to the root of the checkout.
 
 x-node: &node
   depends_on: &after-secrets
@@ -11,7 +11,7 @@ x-node: &node
     REGISTRY_TLS_CA: /run/registry/ca.pem
     REGISTRY_AUTH_MODE: closed
     REGISTRY_AUTH_OPERATORS: /run/registry/operators
-    # For registryctl in the container. Who may run it there can read the node's key and data anyway.
+    # For registryctl in the container. Anyone who can run it there can already read the node's key and data.
     REGISTRY_CA: /run/registry/ca.pem
     REGISTRY_TOKEN_FILE: /run/registry/admin.token
 
@@ -22,9 +22,9 @@ x-example: &example
   volumes: ["demo-secrets:/run/registry:ro"]
 
 services:
-  # Runs at each `up`, and ends. No other container sees the CA's key, or the key of another node.
+  # Runs once at each `up` to distribute the secrets. No other container can read the CA's key or another node's key.
   secrets:
-    # The base image: Compose 1 would look for the nodes' image before it has built it.
+    # Uses the base image, because Compose v1 would try to find the node image before building it.
     image: ${JRE_IMAGE:-eclipse-temurin:25-jre}
     entrypoint: [bash, /hand-out]
     user: "0"

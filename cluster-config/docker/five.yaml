@@ -1,5 +1,5 @@
-# A cluster of five in containers, for all of its nodes; ../node.yaml explains every key. Which node it is, each container
-# is told by REGISTRY_NODE_ID. Ports differ as on one machine, since all are published on it.
+# Shared configuration of five nodes in containers; ../node.yaml explains every key. REGISTRY_NODE_ID sets each
+# container's node id. Each node has different ports, because all are published on the same host.
 cluster:
   id: compose-five
   members:
@@ -10,6 +10,6 @@ cluster:
     - { id: n5, grpc: "n5:7405", http: "n5:7505", peer: "n5:7705", raft: "n5:7605" }
 
 node:
-  # Within the volume, not the volume itself: the node is to own it, and keeps everybody else out.
+  # A subdirectory of the volume, because the node must own the directory to restrict its permissions.
   data-dir: /var/lib/registry/data
   bind-host: 0.0.0.0

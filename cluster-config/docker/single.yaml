@@ -1,4 +1,4 @@
-# What the image runs unless it is given another file: one node, for a first look. It survives the loss of nobody.
+# The image's default configuration: a single node for evaluation, without fault tolerance.
 # ../node.yaml explains every key; three.yaml is a cluster.
 cluster:
   id: single

@@ -1,5 +1,5 @@
-# A cluster of three in containers, for all of its nodes; ../node.yaml explains every key. Which node it is, each container
-# is told by REGISTRY_NODE_ID. Ports differ as on one machine, since all are published on it.
+# Shared configuration of three nodes in containers; ../node.yaml explains every key. REGISTRY_NODE_ID sets each
+# container's node id. Each node has different ports, because all are published on the same host.
 cluster:
   id: compose-three
   members:
@@ -8,6 +8,6 @@ cluster:
     - { id: n3, grpc: "n3:7403", http: "n3:7503", peer: "n3:7703", raft: "n3:7603" }
 
 node:
-  # Within the volume, not the volume itself: the node is to own it, and keeps everybody else out.
+  # A subdirectory of the volume, because the node must own the directory to restrict its permissions.
   data-dir: /var/lib/registry/data
   bind-host: 0.0.0.0

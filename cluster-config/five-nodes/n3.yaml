@@ -1,5 +1,5 @@
-# Node 3 of 5 on one machine; ../node.yaml explains every key. On machines of their own, give each member its host
-# instead of 127.0.0.1: the names or addresses by which the other nodes and the clients reach it.
+# Node 3 of 5 on one machine; ../node.yaml explains every key. On separate machines, replace 127.0.0.1 with the
+# host name or address at which the other nodes and the clients reach each member.
 cluster:
   id: local
   members:

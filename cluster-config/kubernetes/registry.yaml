@@ -1,16 +1,16 @@
-# A registry of three nodes: kubectl apply -f cluster-config/kubernetes/registry.yaml
+# A three-node registry: kubectl apply -f cluster-config/kubernetes/registry.yaml
 #
-# Before that: push the image (cluster-config/docker/Dockerfile) to where the cluster can pull it, and name it below, in
-# the StatefulSet. Do not scale the set by itself: members are added and removed by registryctl. docs/deploy.md says more.
+# First push the image (cluster-config/docker/Dockerfile) to a container registry, and set its name in the StatefulSet.
+# Scaling the StatefulSet does not change the membership: add and remove members with registryctl. See docs/deploy.md.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: service-registry
   labels:
-    # Nothing that the nodes do needs more.
+    # The nodes need no privileges beyond the restricted Pod Security Standard.
     pod-security.kubernetes.io/enforce: restricted
 ---
-# The nodes' configuration, the same for all: which of them it is, each learns from the name of its pod.
+# The configuration shared by all nodes. Each node takes its id from its pod name.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -19,8 +19,8 @@ metadata:
   labels: { app.kubernetes.io/name: service-registry }
 data:
   node.yaml: |
-    # cluster-config/node.yaml explains every key. A pod keeps its name, whatever its address: the others and the clients
-    # know it by that. The names are good in every namespace, whatever the domain of the cluster.
+    # cluster-config/node.yaml explains every key. Nodes and clients use the pods' stable DNS names, because pod
+    # addresses change. The names resolve from every namespace and with any cluster domain.
     cluster:
       id: kubernetes
       members:
@@ -40,7 +40,7 @@ data:
           peer: "registry-2.registry-nodes.service-registry.svc:7701"
           raft: "registry-2.registry-nodes.service-registry.svc:7601"
     node:
-      # Within the volume, whose own directory belongs to root.
+      # A subdirectory of the volume, because root owns the mount point.
       data-dir: /var/lib/registry/data
       bind-host: 0.0.0.0
     membership:
@@ -49,7 +49,8 @@ data:
     log:
       format: json
 ---
-# Gives each pod its name. Nodes have to find each other in order to become ready, so names are there before that.
+# Headless Service that gives each pod its DNS name. Names are published before the pods are ready, because nodes must
+# reach each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -66,7 +67,7 @@ spec:
     - { name: raft, port: 7601, targetPort: raft }
     - { name: peer, port: 7701, targetPort: peer }
 ---
-# For clients: any node that is ready. The Java client learns of the others from it.
+# Service for clients, which routes to any ready node. The Java client discovers the other nodes from that one.
 apiVersion: v1
 kind: Service
 metadata:
@@ -88,10 +89,11 @@ metadata:
 spec:
   serviceName: registry-nodes
   replicas: 3
-  # One alone never becomes ready, so none waits for the one before. Updates do: one after the other.
+  # Start all pods at once, because a node cannot become ready without a majority. Updates still proceed one pod at a
+  # time.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
-  # A node that has just become ready catches up on what it was away for.
+  # Gives a restarted node time to catch up before the next pod is updated.
   minReadySeconds: 10
   selector:
     matchLabels: { app.kubernetes.io/name: service-registry }
@@ -104,9 +106,9 @@ spec:
         prometheus.io/path: /metrics
     spec:
       automountServiceAccountToken: false
-      # Or the Service above would be in the environment as REGISTRY_..., which is where the node looks for settings.
+      # Service links would add REGISTRY_... variables for the Service above, which the node would read as settings.
       enableServiceLinks: false
-      # Longer than preStop and a node's three steps of stopping may take together, and a second for each.
+      # Longer than preStop plus the node's three shutdown timeouts, with one extra second each.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -117,7 +119,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       affinity:
         podAntiAffinity:
-          # Two nodes on one machine are lost together.
+          # Keep the nodes on separate machines, so that one machine failure cannot take down two.
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -143,16 +145,17 @@ spec:
             - { name: http, containerPort: 7501 }
             - { name: raft, containerPort: 7601 }
             - { name: peer, containerPort: 7701 }
-          # Callers are sent here until every machine has heard that the pod goes. The node serves on for so long.
+          # Keep serving for five seconds, because clients are routed here until the endpoint removal has reached every
+          # machine.
           lifecycle:
             preStop: { exec: { command: [sleep, "5"] } }
-          # A node answers before it reads its log, so this is about the start of Java on a busy machine.
+          # /livez responds before the node replays its log, so this only needs to cover JVM startup on a busy machine.
           startupProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 60
-          # Only whether the process answers: one that waits for the others must not be restarted for it.
+          # Checks only that the process responds. A node that is waiting for a majority must not be restarted.
           livenessProbe:
             httpGet: { path: /livez, port: http }
             periodSeconds: 10
@@ -163,7 +166,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
-          # The Java heap may grow to half of the memory. No limit of CPU: a node that is held back loses the leadership.
+          # The Java heap may grow to half of the memory. No CPU limit, because a throttled leader loses its leadership.
           resources:
             requests: { cpu: "1", memory: 1Gi }
             limits: { memory: 1Gi }
@@ -180,19 +183,19 @@ spec:
           configMap: { name: registry }
         - name: tmp
           emptyDir: { medium: Memory, sizeLimit: 64Mi }
-  # Volumes outlive the set: a majority of them must keep their data.
+  # Keep the volumes when the StatefulSet is deleted or scaled, because a majority of the nodes must keep their data.
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   volumeClaimTemplates:
     - metadata:
         name: data
         labels: { app.kubernetes.io/name: service-registry }
       spec:
-        # A local disk, or a block device of the node's own; network file systems are not for logs.
+        # Use a local disk or a dedicated block device. Network file systems are unsuitable for the Raft log.
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 10Gi }
 ---
-# Draining machines takes one node at a time.
+# Limits voluntary evictions, such as by `kubectl drain`, to one registry node at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -201,12 +204,12 @@ metadata:
   labels: { app.kubernetes.io/name: service-registry }
 spec:
   maxUnavailable: 1
-  # A node that is not ready needs not be waited for, as long as the others are.
+  # A pod that is not ready may be evicted as long as the others are ready.
   unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels: { app.kubernetes.io/name: service-registry }
 ---
-# Without TLS whoever reaches raft or peer may write anything into the log. Only nodes do.
+# Restricts the raft and peer ports to registry nodes. Without TLS, anyone who can reach them can write to the log.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -224,7 +227,7 @@ spec:
       ports:
         - { protocol: TCP, port: raft }
         - { protocol: TCP, port: peer }
-    # Clients of every namespace. Narrow it down with a "from" where that is too many.
+    # Allows clients from all namespaces. Add a "from" clause to restrict them.
     - ports:
         - { protocol: TCP, port: grpc }
         - { protocol: TCP, port: http }

@@ -1,12 +1,12 @@
-# Tests of the alerts: promtool test rules alerts.test.yml
-# Each begins in health and says when which alert is pending and when it fires. Samples come every 15 s, four a minute.
+# Unit tests of the alerts: promtool test rules alerts.test.yml
+# Each test starts from a healthy state and checks when an alert is pending and when it fires. Samples are 15 s apart.
 rule_files:
   - alerts.yml
 
 evaluation_interval: 15s
 
 tests:
-  - name: a healthy cluster alerts nobody, not even while a node is elected or a snapshot is due
+  - name: a healthy cluster raises no alert, even during an election or when a snapshot is due
     interval: 15s
     input_series:
       - series: 'up{job="registry", instance="n1"}'
@@ -197,7 +197,7 @@ tests:
         eval_time: 2h
         exp_samples: []
 
-  - name: nobody leads
+  - name: there is no leader
     interval: 15s
     input_series:
       - series: 'up{job="registry", instance="n1"}'
@@ -221,7 +221,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: nothing is scraped at all
+  - name: there are no scrape targets
     interval: 15s
     input_series:
       - series: 'up{job="other"}'
@@ -232,7 +232,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: one cluster of two is gone, and its nodes answer no scrape
+  - name: no node of one of two clusters can be scraped
     interval: 15s
     input_series:
       - series: 'up{job="registry-one", instance="n1"}'
@@ -274,7 +274,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: a node of three is missing for long
+  - name: one of three nodes is down for a long time
     interval: 15s
     input_series:
       - series: 'up{job="registry", instance="n1"}'
@@ -302,7 +302,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: a node of five may be missing
+  - name: five nodes tolerate one that is down
     interval: 15s
     input_series:
       - series: 'up{job="registry", instance="n1"}'
@@ -330,7 +330,7 @@ tests:
         eval_time: 30m
         exp_samples: []
 
-  - name: two of five are missing
+  - name: two of five nodes are down
     interval: 15s
     input_series:
       - series: 'up{job="registry", instance="n1"}'
@@ -359,7 +359,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: a node does not serve
+  - name: a node is not ready
     interval: 15s
     input_series:
       - series: 'registry_node_ready{job="registry", instance="n1"}'
@@ -374,7 +374,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: leaders come and go
+  - name: the leader changes frequently
     interval: 15s
     input_series:
       - series: 'registry_raft_term{job="registry", instance="n1"}'
@@ -391,7 +391,7 @@ tests:
         eval_time: 22m
         exp_samples: []
 
-  - name: registry time stands still
+  - name: registry time stops advancing
     interval: 15s
     input_series:
       - series: 'registry_state_time_seconds{job="registry", instance="n1"}'
@@ -409,7 +409,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: a node does not apply what is committed
+  - name: a node does not apply committed entries
     interval: 15s
     input_series:
       - series: 'registry_raft_apply_lag{job="registry", instance="n1"}'
@@ -427,7 +427,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: a node is left behind
+  - name: a node lags behind the others
     interval: 15s
     input_series:
       - series: 'registry_raft_applied_index{job="registry", instance="n1"}'
@@ -492,7 +492,7 @@ tests:
         exp_samples:
           - { labels: '{instance="n1"}', value: 1 }
 
-  - name: a state is wrong
+  - name: the state of a node has diverged
     interval: 15s
     input_series:
       - series: 'registry_agreement_diverged{job="registry", instance="n1"}'
@@ -506,7 +506,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: nobody compares
+  - name: consistency checks have stopped
     interval: 15s
     input_series:
       - series: 'registry_agreement_agreed_index{job="registry", instance="n1"}'
@@ -544,7 +544,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: a service is held
+  - name: a service is in self-preservation
     interval: 15s
     input_series:
       - series: 'registry_services_held{job="registry", instance="n1"}'
@@ -562,7 +562,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: many leases lapse
+  - name: many leases expire
     interval: 15s
     input_series:
       - series: 'registry_changes_total{job="registry", instance="n1", reason="lapsed"}'
@@ -589,7 +589,7 @@ tests:
         eval_time: 12m
         exp_samples: []
 
-  - name: some leases lapse
+  - name: a few leases expire
     interval: 15s
     input_series:
       - series: 'registry_changes_total{job="registry", instance="n1", reason="lapsed"}'
@@ -609,7 +609,7 @@ tests:
         eval_time: 6m
         exp_samples: []
 
-  - name: writes are shed, and no renewals
+  - name: writes other than renewals are rejected
     interval: 15s
     input_series:
       - series: 'registry_lane_shed_total{job="registry", instance="n1", lane="registration"}'
@@ -631,7 +631,7 @@ tests:
         eval_time: 12m
         exp_samples: []
 
-  - name: a lane sheds renewals
+  - name: the renewal write queue is full
     interval: 15s
     input_series:
       - series: 'registry_lane_shed_total{job="registry", instance="n1", lane="renewal"}'
@@ -645,7 +645,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: renewals do not get into a lane
+  - name: renewals are rejected before their write queue
     interval: 15s
     input_series:
       - series: 'registry_renewals_shed_total{job="registry", instance="n1"}'
@@ -661,7 +661,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: a node is alone
+  - name: a node is partitioned from the majority
     interval: 15s
     input_series:
       - series: 'registry_read_age_seconds{job="registry", instance="n1"}'
@@ -679,7 +679,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: a node that starts knows no age
+  - name: a starting node has no read age yet
     interval: 15s
     input_series:
       - series: 'registry_read_age_seconds{job="registry", instance="n1"}'
@@ -689,7 +689,7 @@ tests:
         eval_time: 2m
         exp_samples: []
 
-  - name: watches are cut
+  - name: slow watches are cancelled
     interval: 15s
     input_series:
       - series: 'registry_watch_cut_total{job="registry", instance="n1"}'
@@ -706,7 +706,7 @@ tests:
         eval_time: 17m
         exp_samples: []
 
-  - name: a watch does not keep up
+  - name: a watch falls behind
     interval: 15s
     input_series:
       - series: 'registry_watch_lag_revisions{job="registry", instance="n1"}'
@@ -724,7 +724,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: calls fail
+  - name: requests fail with internal errors
     interval: 15s
     input_series:
       - series: 'registry_requests_total{job="registry", instance="n1", door="grpc", operation="Discover", outcome="INTERNAL"}'
@@ -738,7 +738,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: calls take long
+  - name: requests are slow
     interval: 15s
     input_series:
       - series: 'registry_request_duration_seconds_bucket{job="registry", instance="n1", door="grpc", operation="Register", le="1.0"}'
@@ -776,7 +776,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: connections run out
+  - name: a port nears its connection limit
     interval: 1m
     input_series:
       - series: 'registry_port_connections{job="registry", instance="n1", port="clients"}'
@@ -792,7 +792,7 @@ tests:
         exp_samples:
           - { labels: '{instance="n1"}', value: 1 }
 
-  - name: a certificate comes to its end
+  - name: a certificate is about to expire
     interval: 1m
     input_series:
       - series: 'registry_certificate_expires_seconds{job="registry", instance="n1"}'
@@ -844,7 +844,7 @@ tests:
           - { labels: '{instance="n1", alertstate="firing"}', value: 1 }
           - { labels: '{instance="n2", alertstate="firing"}', value: 1 }
 
-  - name: an upgrade is left half done
+  - name: an upgrade is not completed
     interval: 15s
     input_series:
       - series: 'registry_node_version{job="registry", instance="n1", version="1.0"}'
@@ -861,7 +861,7 @@ tests:
         exp_samples:
           - { labels: '{alertstate="firing"}', value: 1 }
 
-  - name: an alert says which node, and what to do
+  - name: the annotations of an alert name the node and the cause
     interval: 15s
     input_series:
       - series: 'registry_lane_shed_total{job="registry", instance="n1", lane="registration"}'
@@ -872,5 +872,5 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: registry, instance: n1, lane: registration }
             exp_annotations:
-              summary: n1 refused 10 writes of lane registration
-              description: More is written than a majority of the disks takes, or nothing was committed for a while.
+              summary: n1 rejected 10 writes because its registration write queue was full
+              description: The write rate exceeds what a majority of the disks can sustain, or commits were stalled.

@@ -1,10 +1,10 @@
-# Alerts on registry nodes; each cluster is scraped as a job of its own, "registry" or "registry-...". What the metrics mean is in docs/metrics.md.
-# severity: critical, if somebody has to look now; warning, if somebody has to look today.
+# Alerts for registry nodes. Scrape each cluster as a separate job named "registry" or "registry-...".
+# docs/metrics.md describes the metrics. Severity "critical" needs attention now, and "warning" within the day.
 groups:
   - name: registry
     rules:
       - alert: RegistryNoLeader
-        # A cluster of which no node can be scraped has no roles, and is told by its targets: its own job, whatever others run.
+        # If no node of a cluster can be scraped, it has no role metrics, so also match on the targets of each job.
         expr: >-
           sum by (job) (registry_raft_role{role="leader"}) == 0
           or 0 * count by (job) (up{job=~"registry.*"}) unless on (job) registry_raft_role{role="leader"}
@@ -12,8 +12,8 @@ groups:
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: No node of the registry leads
-          description: Nothing can be registered and no lease lapses. Are a majority of the nodes up, and do they reach each other?
+          summary: The registry has no leader
+          description: Writes fail and leases do not expire. Check that a majority of the nodes are up and can reach each other.
 
       - alert: RegistryNodeDown
         expr: up{job=~"registry.*"} == 0
@@ -21,7 +21,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped"
-          description: The process has ended, or its HTTP port cannot be reached. Its exit code says why it ended.
+          description: The process has exited or its HTTP port is unreachable. If it has exited, check its exit code.
 
       - alert: RegistryNoSpareNode
         expr: >-
@@ -30,39 +30,39 @@ groups:
         for: 15m
         labels: { severity: critical }
         annotations:
-          summary: Only {{ $value }} nodes are ready, and no further one may fail
-          description: Bring the nodes back that are not ready.
+          summary: Only {{ $value }} nodes are ready, so the cluster cannot tolerate another failure
+          description: Restore the nodes that are not ready.
 
       - alert: RegistryNodeNotReady
         expr: registry_node_ready == 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} runs and does not serve"
-          description: "/readyz of that node says why."
+          summary: "{{ $labels.instance }} is running but not ready"
+          description: The node's /readyz endpoint reports the reason.
 
       - alert: RegistryElections
         expr: max by (job) (changes(registry_raft_term[10m])) > 3
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} elections within ten minutes"
-          description: Look for a slow network, a slow disk, or a leader without CPU.
+          summary: "{{ $value }} leader elections in ten minutes"
+          description: Check for a slow network, a slow disk, or a leader that is short of CPU.
 
       - alert: RegistryTimeStandsStill
         expr: max by (job) (delta(registry_state_time_seconds[2m])) < 60
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: Registry time hardly moves
-          description: Nobody leads for long, or nothing gets committed. Leases live on for as long as this lasts.
+          summary: Registry time is barely advancing
+          description: There is no stable leader, or no entries are being committed. Lease expiry is delayed meanwhile.
 
       - alert: RegistryApplyLag
         expr: registry_raft_apply_lag > 1000
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value }} committed entries to apply"
-          description: The node has too little CPU, or collects garbage without end.
+          summary: "{{ $labels.instance }} has {{ $value }} log entries committed but not yet applied"
+          description: The node is short of CPU or spends too much time in garbage collection.
 
       - alert: RegistryNodeBehind
         expr: >-
@@ -70,8 +70,8 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} is {{ $value }} entries behind the others"
-          description: Further than the log is kept beyond a snapshot; the node will need a whole one.
+          summary: "{{ $labels.instance }} is {{ $value }} log entries behind the most advanced node"
+          description: The lag exceeds the log retained after a snapshot, so the node will need a full snapshot to catch up.
 
       - alert: RegistryDiskSlow
         expr: max_over_time(registry_disk_slow_seconds[1m]) > 0
@@ -104,43 +104,43 @@ groups:
           description: The log of the node names the certificate. See "Renew" in docs/security.md.
 
       - alert: RegistryConnectionsRunOut
-        # Of three nodes, two must be able to take the clients of the third.
+        # In a three-node cluster, two nodes must have capacity for the clients of the third.
         expr: registry_port_connections / registry_port_capacity > 0.66
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Two thirds of the connections of {{ $labels.instance }} are taken
+          summary: "{{ $labels.instance }} is using more than two thirds of its connection limit"
           description: See "Connections" in docs/sizing.md.
 
       - alert: RegistryStateDiverged
         expr: registry_agreement_diverged == 1
         labels: { severity: critical }
         annotations:
-          summary: The state of {{ $labels.instance }} differs from that of the majority
-          description: The node serves nobody. See "A node's state differs" in docs/runbooks.md before starting it again.
+          summary: The state of {{ $labels.instance }} has diverged from the majority
+          description: The node has stopped serving clients. See "A node's state differs" in docs/runbooks.md before restarting it.
 
       - alert: RegistryStateNotCompared
         expr: changes(registry_agreement_agreed_index[10m]) == 0 and registry_raft_leader_known == 1
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: Nobody compares the state of {{ $labels.instance }} with that of the others
-          description: Its peer port cannot be reached, or its agreement.interval-entries is another.
+          summary: The state of {{ $labels.instance }} has not passed a consistency check recently
+          description: Its peer port is unreachable, or its agreement.interval-entries differs from that of the other nodes.
 
       - alert: RegistrySnapshotOld
         expr: registry_snapshot_age_seconds > 1800
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: The newest snapshot of {{ $labels.instance }} is {{ $value | humanizeDuration }} old
-          description: One is written every ten minutes at the latest. Without it the log grows, and starting takes longer.
+          summary: The latest snapshot of {{ $labels.instance }} is {{ $value | humanizeDuration }} old
+          description: A snapshot is expected at least every ten minutes. Without one the log grows and restarts take longer.
 
       - alert: RegistryStormHold
         expr: max by (job) (registry_services_held) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} services lost more than half of their instances at once, and are held"
-          description: They are still answered. Did the services go, or only the way between them and the registry?
+          summary: "{{ $value }} services are in self-preservation after more than half of their leases expired at once"
+          description: Lookups still return their instances. Check whether the instances failed or only lost their connection to the registry.
 
       - alert: RegistryManyLapses
         expr: >-
@@ -149,15 +149,15 @@ groups:
           > 0.05 * max by (job) (registry_leases)
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value | humanize }} leases lapsed within five minutes"
-          description: More than one of twenty. The log of each node names them.
+          summary: "{{ $value | humanize }} leases expired in five minutes"
+          description: More than 5% of all leases expired. Each node's log lists the affected instances.
 
       - alert: RegistryWritesShed
         expr: sum by (job, instance, lane) (increase(registry_lane_shed_total[5m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} refused {{ $value | humanize }} writes of lane {{ $labels.lane }}"
-          description: More is written than a majority of the disks takes, or nothing was committed for a while.
+          summary: "{{ $labels.instance }} rejected {{ $value | humanize }} writes because its {{ $labels.lane }} write queue was full"
+          description: The write rate exceeds what a majority of the disks can sustain, or commits were stalled.
 
       - alert: RegistryRenewalsShed
         expr: >-
@@ -165,37 +165,37 @@ groups:
           or sum by (job, instance) (increase(registry_lane_shed_total{lane="renewal"}[5m])) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} refused renewals"
-          description: Their holders try other nodes. If all refuse, leases lapse whose holders are alive.
+          summary: "{{ $labels.instance }} rejected lease renewals because too many were pending"
+          description: Clients retry on other nodes. If all nodes reject renewals, the leases of healthy instances expire.
 
       - alert: RegistryReadsOld
         expr: registry_read_age_seconds > 10
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has confirmed nothing with a majority for {{ $value | humanizeDuration }}"
-          description: It answers LOCAL reads alone, from what it had then.
+          summary: "{{ $labels.instance }} has not completed a read barrier for {{ $value | humanizeDuration }}"
+          description: The node has not reached a majority in that time. It serves only LOCAL reads, which may be that stale.
 
       - alert: RegistryWatchesCut
         expr: sum by (job, instance) (increase(registry_watch_cut_total[10m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} ended {{ $value | humanize }} watches that took too little"
-          description: They come back, and begin anew. Find the readers that cannot keep up.
+          summary: "{{ $labels.instance }} cancelled {{ $value | humanize }} watches because their clients read too slowly"
+          description: The clients reconnect and resync. Find the clients that cannot keep up.
 
       - alert: RegistryWatchLag
         expr: registry_watch_lag_revisions > 50000
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: A watch of {{ $labels.instance }} is {{ $value }} revisions behind
-          description: It is cut when the history ends, which is 100,000 changes unless set otherwise.
+          summary: The slowest watch on {{ $labels.instance }} is {{ $value }} revisions behind
+          description: The watch is cancelled if it falls behind the retained history, which is 100,000 changes by default.
 
       - alert: RegistryFailures
         expr: sum by (job, instance, door, operation) (increase(registry_requests_total{outcome=~"INTERNAL|500"}[10m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.operation }} failed on {{ $labels.instance }} in a way that nobody expected"
+          summary: "{{ $labels.operation }} failed with an internal error on {{ $labels.instance }}"
           description: The log of the node has the stack trace.
 
       - alert: RegistrySlowCalls
@@ -205,8 +205,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: One of a hundred calls of {{ $labels.operation }} takes more than {{ $value | humanizeDuration }}
-          description: Look at the disks of the nodes, their CPU, and the lanes.
+          summary: The p99 latency of {{ $labels.operation }} is {{ $value | humanizeDuration }}
+          description: Check the disk latency, CPU usage and write queues of the nodes.
 
       - alert: RegistryHeapFull
         expr: >-
@@ -215,8 +215,8 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: The heap of {{ $labels.instance }} is full
-          description: Raise -Xmx before the node ends with exit code 3.
+          summary: The heap of {{ $labels.instance }} is more than 95% full
+          description: Raise -Xmx before the node runs out of memory and exits with code 3.
 
       - alert: RegistryBackupOverdue
         expr: registry_backup_age_seconds > 2 * registry_backup_interval_seconds
@@ -238,5 +238,5 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: The nodes run {{ $value }} versions
-          description: Finish the upgrade.
+          summary: The nodes run {{ $value }} different versions
+          description: Complete the rolling upgrade.

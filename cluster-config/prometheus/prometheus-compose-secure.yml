@@ -1,5 +1,6 @@
-# prometheus-compose.yml for the closed cluster of ../docker/compose-secure.yml. The token goes to the registry alone, not to
-# what is registered. Prometheus 2.42 has no default for its type in http_sd_configs.
+# The variant of prometheus-compose.yml for the secure cluster of ../docker/compose-secure.yml. The token is sent only
+# to the registry, not to registered services. Its type is explicit because Prometheus 2.42 has no default in
+# http_sd_configs.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -16,7 +17,7 @@ scrape_configs:
     file_sd_configs:
       - files: [/etc/prometheus/targets.yml] # cluster-config/docker/targets-three.yml or -five.yml
 
-  # What is registered with an endpoint named "metrics".
+  # Registered instances that have an endpoint named "metrics".
   - job_name: registered
     http_sd_configs:
       - url: https://n1:7501/prometheus/sd?endpoint=metrics&filter=alive

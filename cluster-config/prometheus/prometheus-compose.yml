@@ -1,5 +1,5 @@
-# Prometheus beside the nodes of docker-compose.yml (--profile observe); prometheus.yml says more, and is for nodes that are
-# processes of one machine.
+# Prometheus configuration for the nodes of docker-compose.yml (--profile observe). prometheus.yml has more comments,
+# and is for nodes that run as processes on one machine.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -13,7 +13,7 @@ scrape_configs:
     file_sd_configs:
       - files: [/etc/prometheus/targets.yml] # cluster-config/docker/targets-three.yml or -five.yml
 
-  # What is registered with an endpoint named "metrics".
+  # Registered instances that have an endpoint named "metrics".
   - job_name: registered
     http_sd_configs:
       - url: http://n1:7501/prometheus/sd?endpoint=metrics&filter=alive

@@ -1,5 +1,5 @@
-# For the three nodes of ../three-nodes on one machine. On machines of their own, give each node's host and HTTP port.
-# Checked by `promtool check config`; the alerts by `promtool test rules alerts.test.yml`.
+# Scrapes the three local nodes of ../three-nodes. For separate machines, list each node's host and HTTP port.
+# Validate this file with `promtool check config`, and the alerts with `promtool test rules alerts.test.yml`.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -8,13 +8,13 @@ rule_files:
   - alerts.yml
 
 scrape_configs:
-  # The registry itself. The alerts expect this name, or one that begins so: each cluster is a job of its own.
+  # The registry nodes. Use one job per cluster; the alerts expect job names that start with "registry".
   - job_name: registry
     static_configs:
       - targets: ["127.0.0.1:7501", "127.0.0.1:7502", "127.0.0.1:7503"]
 
-  # What is registered: every instance that has an endpoint named "metrics", until its lease lapses. Any node answers; with
-  # a load balancer in front of the nodes, name that one. While none answers, Prometheus goes on with what it knows.
+  # Every registered instance that has an endpoint named "metrics", until its lease expires. Any node can serve this
+  # URL; use a load balancer if there is one. If the URL is unreachable, Prometheus keeps its last list of targets.
   - job_name: registered
     http_sd_configs:
       - url: http://127.0.0.1:7501/prometheus/sd?endpoint=metrics&filter=alive

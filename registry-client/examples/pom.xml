@@ -13,7 +13,7 @@
 
   <artifactId>registry-client-examples</artifactId>
   <name>Service registry: examples</name>
-  <description>Two services that find each other through the registry: how to embed the client.</description>
+  <description>Two example services that use the client library to find each other.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.examples</java.module.name>
@@ -65,7 +65,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- As in registry-proto: the generator never removes what a changed schema no longer has. -->
+          <!-- Deletes stale generated code after a schema change, as in registry-proto. -->
           <execution>
             <id>forget-stale-code</id>
             <phase>initialize</phase>
@@ -77,7 +77,7 @@
                 <dependset>
                   <sources>
                     <fileset dir="${project.basedir}/src/main/proto"/>
-                    <!-- Deleting a schema changes only the time of its directory. -->
+                    <!-- Deleting a schema file changes only the modification time of its directory. -->
                     <dirset dir="${project.basedir}/src/main/proto"/>
                   </sources>
                   <targetfileset dir="${project.build.directory}">
@@ -124,7 +124,7 @@
   </build>
 
   <profiles>
-    <!-- What tests need: `mvn -Dquick` does without. -->
+    <!-- Test dependencies, which `mvn -Dquick` skips. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -133,7 +133,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- Test scope only: a real cluster of processes, from the node's distribution. -->
+        <!-- Test scope only: runs a cluster of real node processes from the node's distribution. -->
         <dependency>
           <groupId>io.serviceregistry</groupId>
           <artifactId>registry-node</artifactId>

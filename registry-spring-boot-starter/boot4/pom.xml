@@ -13,11 +13,12 @@
 
   <artifactId>registry-spring-boot-4-tests</artifactId>
   <name>Service registry: Spring Boot starter with Spring Boot 4</name>
-  <description>The tests of the starter once more, with Spring Boot 4. Nothing to use.</description>
+  <description>Runs the starter's tests with Spring Boot 4. Not a library for applications.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.spring.boot4</java.module.name>
-    <!-- As Spring Boot 4 has them: the parent's versions would win over its dependency management. -->
+    <!-- The versions that Spring Boot 4 uses. The parent's versions would otherwise override its dependency
+         management. -->
     <gson.version>2.13.2</gson.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.5.38</logback.version>
@@ -104,7 +105,7 @@
               <id>enforce</id>
               <configuration>
                 <rules>
-                  <!-- Without the ban of commons-logging: Spring 7 logs by it. -->
+                  <!-- Lifts the ban on commons-logging, which Spring 7 uses. -->
                   <bannedDependencies combine.self="override"/>
                 </rules>
               </configuration>

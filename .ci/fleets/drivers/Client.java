@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** One instance of a service with its client of the registry. The commands are explained in {@code driver.py}. */
+/** A service instance and its registry client. {@code driver.py} describes the commands. */
 interface Client {
     /** The arguments of the command {@code start}. */
     record Start(int port, String kind, String service, String host, String registry, int ttlSeconds) {}
@@ -23,10 +23,10 @@ interface Client {
 
     void stop();
 
-    /** Answers the commands of the standard input until it ends. */
+    /** Executes commands from standard input until the end of the input. */
     static void obey(Function<Start, Client> starter) throws IOException {
         PrintStream answers = System.out;
-        System.setOut(System.err); // the libraries' logs
+        System.setOut(System.err); // keeps library logs out of the responses
         Map<Integer, Client> clients = new HashMap<>();
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {

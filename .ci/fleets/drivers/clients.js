@@ -1,10 +1,10 @@
-// eureka-js-client and node-consul. The commands are explained in driver.py.
+// Test driver for eureka-js-client and node-consul. driver.py describes the commands.
 const readline = require('node:readline');
 const { promisify } = require('node:util');
 const Consul = require('consul');
 const { Eureka } = require('eureka-js-client');
 
-// The standard output is for answers.
+// Standard output is reserved for responses.
 console.log = console.info = console.debug = console.error;
 
 const kinds = {
@@ -34,7 +34,7 @@ const kinds = {
     };
   },
 
-  // Finds its own service alone, by a watch.
+  // Uses a watch, and so can look up only its own service.
   async 'node-consul'(port, service, host, registry, ttl) {
     const url = new URL(registry);
     const consul = new Consul({ host: url.hostname, port: url.port });

@@ -1,4 +1,4 @@
-"""Debian's python3-consul, with a TTL check. The commands are explained in driver.py."""
+"""Test driver for Debian's python3-consul, with a TTL check. driver.py describes the commands."""
 import sys
 import threading
 import traceback
@@ -42,7 +42,7 @@ class Client:
 
 def accepted(answer):
     if not answer:
-        raise consul.ConsulException("refused")
+        raise consul.ConsulException("rejected")
 
 
 clients = {}

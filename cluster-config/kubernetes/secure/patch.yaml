@@ -1,4 +1,4 @@
-# What ../kustomization.yaml changes in ../registry.yaml.
+# The patch that ../kustomization.yaml applies to ../registry.yaml to enable TLS and access control.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -13,7 +13,7 @@ spec:
       containers:
         - name: node
           env:
-            # Once more: $(...) sees earlier variables alone, and Kustomize puts those of a patch first.
+            # Repeated here because $(...) expands only earlier variables, and Kustomize puts a patch's variables first.
             - name: REGISTRY_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - { name: REGISTRY_TLS_MODE, value: required }
@@ -22,15 +22,16 @@ spec:
             - { name: REGISTRY_TLS_CA, value: /run/registry/$(REGISTRY_NODE_ID)/ca.pem }
             - { name: REGISTRY_AUTH_MODE, value: closed }
             - { name: REGISTRY_AUTH_OPERATORS, value: /run/registry/operators }
-            # For registryctl, by a name that the certificate has. No token is kept in the cluster.
+            # For registryctl. The address is a name in the node's certificate. No token is stored in the cluster.
             - { name: REGISTRY_CA, value: /run/registry/$(REGISTRY_NODE_ID)/ca.pem }
             - { name: REGISTRY_ADDRESSES, value: "$(REGISTRY_NODE_ID).registry-nodes.service-registry.svc:7401" }
-          # The kubelet takes any certificate, and probes need no token.
+          # The kubelet does not verify certificates, and probes need no token.
           startupProbe: { httpGet: { scheme: HTTPS } }
           livenessProbe: { httpGet: { scheme: HTTPS } }
           readinessProbe: { httpGet: { scheme: HTTPS } }
           volumeMounts:
-            # No subPath, which never gets a renewed secret. The price: the pods of a set see each other's keys.
+            # No subPath, because such mounts never receive updated secrets. The drawback is that the pods can read each
+            # other's keys.
             - { name: secrets, mountPath: /run/registry, readOnly: true }
       volumes:
         - name: secrets
@@ -61,7 +62,7 @@ spec:
                     - { key: node.key, path: registry-2/node.key }
                     - { key: ca.pem, path: registry-2/ca.pem }
 ---
-# Gateways and meshes would speak plaintext to a port of kubernetes.io/h2c, or of the name http.
+# Gateways and service meshes would use plaintext for a port with appProtocol kubernetes.io/h2c or the name http.
 apiVersion: v1
 kind: Service
 metadata:

@@ -4,7 +4,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.netflix.eureka.server.EnableEurekaServer;
 
-/** The Eureka server as Spring Cloud delivers it. */
+/** An unmodified Spring Cloud Eureka server. */
 @EnableAutoConfiguration
 @EnableEurekaServer
 public class EurekaServer {

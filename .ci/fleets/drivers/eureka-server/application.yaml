@@ -1,4 +1,4 @@
-# A server that stands alone, until it is given other peers than itself.
+# A standalone Eureka server. Override defaultZone to give it peers.
 spring.main.banner-mode: "off"
 server.address: 127.0.0.1
 eureka:

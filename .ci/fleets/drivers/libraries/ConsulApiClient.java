@@ -6,7 +6,7 @@ import com.ecwid.consul.v1.health.HealthServicesRequest;
 import java.net.URI;
 import java.util.List;
 
-/** Ecwid's consul-api, with a TTL check. */
+/** Test driver for Ecwid's consul-api, with a TTL check. */
 final class ConsulApiClient implements Client {
     private final ConsulClient consul;
     private final String id;

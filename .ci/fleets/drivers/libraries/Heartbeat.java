@@ -4,7 +4,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** A report each second, which Consul's libraries leave to their users. */
+/** Updates a TTL check once a second, which Consul client libraries leave to the application. */
 final class Heartbeat {
     interface Report {
         void send() throws Exception;
@@ -29,7 +29,7 @@ final class Heartbeat {
         try {
             report.send();
         } catch (Exception e) {
-            System.err.println("heartbeat: " + e); // as when its node is killed; the next one follows
+            System.err.println("heartbeat: " + e); // expected if the node was killed; retried in a second
         }
     }
 }

@@ -10,7 +10,7 @@ import org.kiwiproject.consul.config.ClientConfig;
 import org.kiwiproject.consul.model.agent.ImmutableRegistration;
 import org.kiwiproject.consul.model.agent.Registration.RegCheck;
 
-/** Kiwi's consul-client, with a TTL check. It finds its own service alone, in a cache that blocking queries keep. */
+/** Test driver for Kiwi's consul-client, with a TTL check. Caches only its own service, using blocking queries. */
 final class KiwiClient implements Client {
     private final AgentClient agent;
     private final String id;
@@ -22,7 +22,7 @@ final class KiwiClient implements Client {
                 CacheConfig.builder().withBackOffDelay(Duration.ofSeconds(1)).build();
         Consul consul = Consul.builder()
                 .withUrl(start.registry())
-                .withReadTimeoutMillis(20_000) // the cache demands more than its wait of 10 s
+                .withReadTimeoutMillis(20_000) // must exceed the cache's blocking wait of 10 s
                 .withClientConfiguration(new ClientConfig(retrySoon))
                 .build();
         agent = consul.agentClient();

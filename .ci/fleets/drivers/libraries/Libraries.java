@@ -2,7 +2,7 @@ package fleets;
 
 import java.io.IOException;
 
-/** The Java clients that need no Spring. */
+/** Test driver for the Java client libraries that do not need Spring. */
 public final class Libraries {
     public static void main(String[] args) throws IOException {
         Client.obey(start -> switch (start.kind()) {

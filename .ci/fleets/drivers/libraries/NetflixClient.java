@@ -10,7 +10,7 @@ import com.netflix.discovery.shared.transport.jersey3.Jersey3TransportClientFact
 import java.util.List;
 import java.util.Map;
 
-/** Netflix' eureka-client. Its settings are the JVM's, so a JVM has one. */
+/** Test driver for Netflix's eureka-client. Limited to one per JVM, because it is configured by system properties. */
 final class NetflixClient implements Client {
     private final ApplicationInfoManager self;
     private final DiscoveryClient client;

@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** A service that calls the next one by name, through Spring Cloud's load balancer. A call that fails is not repeated. */
+/** A service that calls the next one by name, through Spring Cloud's load balancer. Failed calls are not retried. */
 @EnableAutoConfiguration
 @RestController
 class ShopService {
@@ -25,7 +25,7 @@ class ShopService {
         address = settings.resolvePlaceholders("${server.address}:${server.port}");
     }
 
-    /** {@code /buy/orders/stock} calls {@code http://orders/buy/stock}. The answer names every instance on the way. */
+    /** {@code /buy/orders/stock} calls {@code http://orders/buy/stock}. The response lists every instance in the chain. */
     @GetMapping("/buy/{next}/{*rest}")
     String pass(@PathVariable("next") String next, @PathVariable("rest") String rest) {
         String url = "http://" + next + "/buy" + rest;

@@ -13,7 +13,7 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 import org.springframework.cloud.netflix.eureka.serviceregistry.EurekaRegistration;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** A Spring Boot application of either generation. Its kind is a profile of {@code application.yaml}. */
+/** Test driver for Spring Boot 3 and 4. The client kind selects a profile of {@code application.yaml}. */
 public final class SpringClient implements Client {
     private final ConfigurableApplicationContext context;
     private final Registration registration;
@@ -50,12 +50,12 @@ public final class SpringClient implements Client {
         if (registration instanceof EurekaRegistration eureka) {
             eureka.getApplicationInfoManager().setInstanceStatus(healthy ? InstanceStatus.UP : InstanceStatus.DOWN);
         } else {
-            // Shows in /actuator/health, where the HTTP check and the heartbeat look.
+            // Changes /actuator/health, which both the HTTP check and the heartbeat read.
             AvailabilityChangeEvent.publish(context, healthy ? LivenessState.CORRECT : LivenessState.BROKEN);
         }
     }
 
-    /** As the actuator's endpoint {@code serviceregistry} does. */
+    /** Sets the status in the same way as the actuator's {@code serviceregistry} endpoint. */
     @Override
     @SuppressWarnings("unchecked")
     public void maintenance(boolean on) {

@@ -1,6 +1,6 @@
-# Spring Cloud's defaults, but that seconds stand for half minutes.
+# Spring Cloud's defaults, except that the 30 s intervals are shortened to 1 s.
 spring.main.banner-mode: "off"
-# It would keep a list for another 35 s.
+# The load balancer's cache would delay changes by another 35 s.
 spring.cloud.loadbalancer.cache.enabled: false
 logging.level.com.netflix.discovery.DiscoveryClient: warn
 ---

@@ -1,4 +1,4 @@
-# To be mounted below /etc/grafana/provisioning/dashboards; ../../registry.json below /var/lib/grafana/dashboards.
+# Mount this file in /etc/grafana/provisioning/dashboards, and ../../registry.json in /var/lib/grafana/dashboards.
 apiVersion: 1
 
 providers:

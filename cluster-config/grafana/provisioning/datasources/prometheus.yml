@@ -1,4 +1,4 @@
-# To be mounted below /etc/grafana/provisioning/datasources.
+# Mount this file in /etc/grafana/provisioning/datasources.
 apiVersion: 1
 
 datasources:
