@@ -76,7 +76,8 @@ final class ReleasedApplication {
             deregister();
         }
         await(() -> watch.current().all().isEmpty(), "the watch did not report the removal of all instances");
-        System.out.println("registered " + count + " more, one after the other; the longest call took " + longest.toMillis() + " ms");
+        System.out.println("registered " + count + " more, one after the other; the longest call took "
+                + longest.toMillis() + " ms");
     }
 
     private void register() throws InterruptedException {
@@ -102,7 +103,8 @@ final class ReleasedApplication {
 
     /** Returns the lease ids of the auto-renewed instances, after checking that none has ever expired. */
     private List<Long> leases() {
-        List<Instance> kept = timed(() -> client.discover(ServiceQuery.of("kept"))).instances();
+        List<Instance> kept =
+                timed(() -> client.discover(ServiceQuery.of("kept"))).instances();
         check(kept.size() == KEPT, kept.size() + " of " + KEPT + " auto-renewed instances are healthy");
         check(kept.stream().allMatch(each -> each.lapses() == 0), "an auto-renewed lease has expired: " + kept);
         return kept.stream().map(Instance::leaseId).toList();

@@ -24,6 +24,10 @@ class ArchitectureTest {
             slices().matching("io.serviceregistry.bench.(*)..").should().beFreeOfCycles();
 
     @ArchTest
+    static final ArchRule subpackagesAreFreeOfCycles =
+            slices().matching("io.serviceregistry.bench.(**)").should().beFreeOfCycles();
+
+    @ArchTest
     static final ArchRule namesSayWhat = noClasses()
             .should()
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")

@@ -2,7 +2,7 @@ package io.serviceregistry.bench;
 
 import io.serviceregistry.node.testkit.ReleasedNames;
 import java.lang.reflect.RecordComponent;
-import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -15,7 +15,10 @@ class ReleasedCommandsTest {
      * The records that are serialized into the JSON file of {@code compare}, and partly into the JSON of other commands. Maps the prefix of
      * their keys in the list of released names to the current class name.
      */
-    private static final List<String> IN_JSON = List.of("report.Environment", "report.Comparison", "peer.Plan");
+    private static final Map<String, String> IN_JSON = Map.of(
+            "report.Environment", "io.serviceregistry.bench.report.Environment",
+            "report.Comparison", "io.serviceregistry.bench.report.Comparison",
+            "peer.Plan", "io.serviceregistry.bench.peer.Plan");
 
     @Test
     void everyReleasedCommandAndOptionIsTaken() {
@@ -37,10 +40,9 @@ class ReleasedCommandsTest {
     @Test
     void everyReleasedKeyOfAComparisonIsWritten() throws ClassNotFoundException {
         SortedSet<String> today = new TreeSet<>();
-        for (String each : IN_JSON) {
-            for (RecordComponent key :
-                    Class.forName("io.serviceregistry.bench." + each).getRecordComponents()) {
-                today.add(each + '.' + key.getName());
+        for (Map.Entry<String, String> each : IN_JSON.entrySet()) {
+            for (RecordComponent key : Class.forName(each.getValue()).getRecordComponents()) {
+                today.add(each.getKey() + '.' + key.getName());
             }
         }
         ReleasedNames.assertKept("json-of-comparisons.txt", today);

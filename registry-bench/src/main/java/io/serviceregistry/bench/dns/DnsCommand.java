@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Starts three nodes and queries one of them over UDP for the A and SRV records of services.",
-            "The load generator and the nodes share the machine. Latency is measured from the" + " scheduled time of a query. Fails if a response is wrong."
+            "The load generator and the nodes share the machine. Latency is measured from the"
+                    + " scheduled time of a query. Fails if a response is wrong."
         })
 public final class DnsCommand implements Callable<Integer> {
     private static final String NODE = "n1";
@@ -47,7 +48,10 @@ public final class DnsCommand implements Callable<Integer> {
     @Option(names = "--rate", defaultValue = "20000", description = "Queries per second (${DEFAULT-VALUE}).")
     private int rate;
 
-    @Option(names = "--services", defaultValue = "1000", description = "Services, queried round-robin (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--services",
+            defaultValue = "1000",
+            description = "Services, queried round-robin (${DEFAULT-VALUE}).")
     private int services;
 
     @Option(names = "--instances", defaultValue = "10", description = "Instances per service (${DEFAULT-VALUE}).")

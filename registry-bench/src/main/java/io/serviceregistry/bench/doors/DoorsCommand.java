@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Starts nodes and measures their CPU usage and latency under simulated Eureka or Consul" + " clients.",
             "eureka: instances renew and clients fetch every 30 s. After '.ci/fleets/build eureka-server', one real Eureka "
-                    + "server gets the same load at the same time. It runs with its defaults: no persistence," + " and responses cached for up to 30 s.",
+                    + "server gets the same load at the same time. It runs with its defaults: no persistence,"
+                    + " and responses cached for up to 30 s.",
             "consul: each client watches one service of 100 instances with blocking queries.",
             "On up to four cores all servers run with the C1 compiler only, as the packages do."
         })
@@ -54,7 +55,10 @@ public final class DoorsCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "API", description = "eureka (the default) or consul.")
     private Door door = Door.EUREKA;
 
-    @Option(names = "--nodes", defaultValue = "3", description = "Number of nodes; their CPU usage is summed (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--nodes",
+            defaultValue = "3",
+            description = "Number of nodes; their CPU usage is summed (${DEFAULT-VALUE}).")
     private int nodes;
 
     @Option(names = "--instances", defaultValue = "10000", description = "Number of instances (${DEFAULT-VALUE}).")
@@ -63,7 +67,8 @@ public final class DoorsCommand implements Callable<Integer> {
     @Option(
             names = "--clients",
             defaultValue = "1000",
-            description = "Number of clients. Each has one connection, and for Eureka a second one for heartbeats" + " (${DEFAULT-VALUE}).")
+            description = "Number of clients. Each has one connection, and for Eureka a second one for heartbeats"
+                    + " (${DEFAULT-VALUE}).")
     private int clients;
 
     @Option(names = "--changes", defaultValue = "2", description = "Registrations per second (${DEFAULT-VALUE}).")
@@ -71,7 +76,8 @@ public final class DoorsCommand implements Callable<Integer> {
 
     @Option(
             names = "--deltas",
-            description = "Eureka clients fetch deltas instead of the full registry. A delta covers the last three" + " minutes, so use --warm-up 240 to exclude the initial registrations.")
+            description = "Eureka clients fetch deltas instead of the full registry. A delta covers the last three"
+                    + " minutes, so use --warm-up 240 to exclude the initial registrations.")
     private boolean deltas;
 
     @Option(names = "--warm-up", defaultValue = "10", description = "Seconds of warm-up (${DEFAULT-VALUE}).")

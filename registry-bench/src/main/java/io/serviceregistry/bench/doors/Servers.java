@@ -92,7 +92,8 @@ record Servers(List<ServerProcess> processes, List<Integer> ports, EventLoop loo
                 return;
             } catch (CompletionException e) {
                 if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(ServerProcess::isAlive)) {
-                    throw new IllegalStateException("request to " + request.path() + " failed on the ports " + ports, e);
+                    throw new IllegalStateException(
+                            "request to " + request.path() + " failed on the ports " + ports, e);
                 }
                 LockSupport.parkNanos(LOOK_AGAIN_NANOS);
             }

@@ -57,9 +57,7 @@ public final class ChecksCommand implements Callable<Integer> {
     private static final int REGISTRATIONS_AT_ONCE = 200;
     private static final double MIB = 1 << 20;
 
-    @Option(
-            names = "--agent",
-            description = "Run the checks on one agent with a single node, one service per check.")
+    @Option(names = "--agent", description = "Run the checks on one agent with a single node, one service per check.")
     private boolean agent;
 
     @Option(names = "--checks", description = "Number of checks (10000; with --agent 1000).")

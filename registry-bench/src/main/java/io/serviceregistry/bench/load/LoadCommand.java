@@ -26,7 +26,9 @@ import picocli.CommandLine.Spec;
             "Runs a workload against an existing cluster and reports throughput and latency.",
             "",
             "The registered instances remain until their leases expire, so use a test cluster.",
-            "By default the load is closed-loop: each caller sends its next request when it has a" + " response. With --rate it is open-loop: calls are scheduled at that rate, and latency is" + " measured from the scheduled time."
+            "By default the load is closed-loop: each caller sends its next request when it has a"
+                    + " response. With --rate it is open-loop: calls are scheduled at that rate, and latency is"
+                    + " measured from the scheduled time."
         })
 public final class LoadCommand implements Callable<Integer> {
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d+){3}|\\[::1]):\\d+");
@@ -39,19 +41,26 @@ public final class LoadCommand implements Callable<Integer> {
             description = "Client address of a node. Give several to spread the load.")
     private List<String> addresses = List.of();
 
-    @Option(names = "--ca", paramLabel = "FILE", description = "Use TLS and trust the CA certificates in this PEM file.")
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "Use TLS and trust the CA certificates in this PEM file.")
     private @Nullable Path ca;
 
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "File with a token that may register and discover default/load-*. Requires --ca, except" + " on loopback.")
+            description = "File with a token that may register and discover default/load-*. Requires --ca, except"
+                    + " on loopback.")
     private @Nullable Path tokenFile;
 
     @Option(names = "--workload", required = true, description = "One of: ${COMPLETION-CANDIDATES}.")
     private Workload workload = Workload.REGISTER;
 
-    @Option(names = "--callers", defaultValue = "64", description = "Maximum number of calls in flight (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--callers",
+            defaultValue = "64",
+            description = "Maximum number of calls in flight (${DEFAULT-VALUE}).")
     private int callers;
 
     @Option(names = "--rate", defaultValue = "0", description = "Calls per second, or 0 for a closed loop.")
@@ -105,7 +114,8 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--connections-per-node",
             defaultValue = "2",
-            description = "Connections to each node (${DEFAULT-VALUE}). Each allows 1,000 concurrent calls and streams.")
+            description =
+                    "Connections to each node (${DEFAULT-VALUE}). Each allows 1,000 concurrent calls and streams.")
     private int connections;
 
     @Option(names = "--seed", defaultValue = "1", description = "Random seed (${DEFAULT-VALUE}).")
@@ -140,7 +150,8 @@ public final class LoadCommand implements Callable<Integer> {
         }
         if (tokenFile != null && ca == null && !addresses.stream().allMatch(LOOPBACK.asMatchPredicate())) {
             throw new ParameterException(
-                    spec.commandLine(), "--token-file needs --ca: tokens are sent in plaintext only to loopback addresses");
+                    spec.commandLine(),
+                    "--token-file needs --ca: tokens are sent in plaintext only to loopback addresses");
         }
         try {
             return new Credentials(Optional.ofNullable(ca), tokenFile == null ? "" : Credentials.tokenIn(tokenFile));

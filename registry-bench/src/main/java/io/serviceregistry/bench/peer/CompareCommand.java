@@ -78,8 +78,8 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Option(
             names = "--launcher",
-            description =
-                    "Launcher script of a registry node (registry-node/bin/registry-node of the checkout, or" + " else the installed package's).")
+            description = "Launcher script of a registry node (registry-node/bin/registry-node of the checkout, or"
+                    + " else the installed package's).")
     private @Nullable Path launcher;
 
     @Option(names = "--consul", description = "Consul executable (consul on the PATH).")
@@ -90,7 +90,8 @@ public final class CompareCommand implements Callable<Integer> {
 
     @Option(
             names = "--directory",
-            description = "Data directory of all systems; use a real disk (registry-bench/target/runs of the checkout).")
+            description =
+                    "Data directory of all systems; use a real disk (registry-bench/target/runs of the checkout).")
     private @Nullable Path directory;
 
     @Option(names = "--json", paramLabel = "FILE", description = "Result file (compare.json in the directory).")

@@ -38,16 +38,26 @@ public final class ProfileCommand implements Callable<Integer> {
     @Option(names = "--workload", description = "One of: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
     private Workload workload = Workload.REGISTER;
 
-    @Option(names = "--callers", defaultValue = "256", description = "Maximum number of calls in flight (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--callers",
+            defaultValue = "256",
+            description = "Maximum number of calls in flight (${DEFAULT-VALUE}).")
     private int callers;
 
-    @Option(names = "--leases-per-message", defaultValue = "1", description = "Leases per renewal message (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--leases-per-message",
+            defaultValue = "1",
+            description = "Leases per renewal message (${DEFAULT-VALUE}).")
     private int leasesPerMessage;
 
     @Option(names = "--consistency", description = "Read consistency (${DEFAULT-VALUE}).")
     private Freshness consistency = Freshness.LINEARIZABLE;
 
-    @Option(names = "--warm-up", defaultValue = "15", paramLabel = "SECONDS", description = "Duration of the warm-up (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--warm-up",
+            defaultValue = "15",
+            paramLabel = "SECONDS",
+            description = "Duration of the warm-up (${DEFAULT-VALUE}).")
     private double warmUp;
 
     @Option(names = "--seconds", defaultValue = "20", description = "Duration of the recording (${DEFAULT-VALUE}).")

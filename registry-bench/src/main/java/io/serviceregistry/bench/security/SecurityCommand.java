@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures the cost of TLS and access control, and how a client that exceeds a limit" + " affects others.",
             "",
-            "Starts its own clusters on loopback. Reports medians and ratios of interleaved runs," + " without a pass or fail result."
+            "Starts its own clusters on loopback. Reports medians and ratios of interleaved runs,"
+                    + " without a pass or fail result."
         })
 public final class SecurityCommand implements Callable<Integer> {
     /** Lowest usable rate limit, because a client starts by registering the instances of two services. */
@@ -58,8 +59,8 @@ public final class SecurityCommand implements Callable<Integer> {
     @Option(
             names = "--budget",
             defaultValue = "100",
-            description =
-                    "Rate limit in calls per second, for each kind of call, client and node; well-behaved" + " clients use half of it (${DEFAULT-VALUE}).")
+            description = "Rate limit in calls per second, for each kind of call, client and node; well-behaved"
+                    + " clients use half of it (${DEFAULT-VALUE}).")
     private int budget;
 
     @Option(names = "--keep", description = "Keep the data and logs in registry-bench/target/runs.")

@@ -20,14 +20,17 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts three nodes, registers instances at a fixed rate, and measures the time until" + " each is acknowledged, reported by a watch on every node, and returned by reads on" + " followers. Then measures how soon watches report lease expiries.",
+            "Starts three nodes, registers instances at a fixed rate, and measures the time until"
+                    + " each is acknowledged, reported by a watch on every node, and returned by reads on"
+                    + " followers. Then measures how soon watches report lease expiries.",
             "",
             "With --address, uses an existing cluster. The registered instances remain until their" + " leases expire."
         },
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:success",
-            "1:a guarantee was violated (a read after an acknowledgement missed the instance, a watch" + " missed or repeated an event, or a lease expired early), or the run failed",
+            "1:a guarantee was violated (a read after an acknowledgement missed the instance, a watch"
+                    + " missed or repeated an event, or a lease expired early), or the run failed",
             "2:usage error"
         })
 public final class VisibleCommand implements Callable<Integer> {

@@ -36,8 +36,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts three nodes, opens many watches of one service on one of them, and repeatedly" + " updates an instance.",
-            "The writer, watches and nodes share the machine. Latency is measured from the start of" + " the update call."
+            "Starts three nodes, opens many watches of one service on one of them, and repeatedly"
+                    + " updates an instance.",
+            "The writer, watches and nodes share the machine. Latency is measured from the start of"
+                    + " the update call."
         })
 public final class WatchCommand implements Callable<Integer> {
     private static final String SERVICE = "watched";
@@ -46,10 +48,16 @@ public final class WatchCommand implements Callable<Integer> {
 
     private static final Duration WAIT = Duration.ofSeconds(60);
 
-    @Option(names = "--watches", defaultValue = "1000", description = "Number of watches, all on one node (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--watches",
+            defaultValue = "1000",
+            description = "Number of watches, all on one node (${DEFAULT-VALUE}).")
     private int watches;
 
-    @Option(names = "--instances", defaultValue = "2000", description = "Instances of the watched service (${DEFAULT-VALUE}).")
+    @Option(
+            names = "--instances",
+            defaultValue = "2000",
+            description = "Instances of the watched service (${DEFAULT-VALUE}).")
     private int instances;
 
     @Option(names = "--changes", defaultValue = "200", description = "Number of measured updates (${DEFAULT-VALUE}).")
