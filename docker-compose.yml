@@ -1,4 +1,4 @@
-# Runs the registry in containers on one machine. See docs/deploy.md.
+# Runs the registry in containers on one machine. See docs/operations/deploy.md.
 #
 #   docker compose up --build                                           three nodes: 127.0.0.1:7401, 7402, 7403
 #   docker compose --env-file cluster-config/docker/five.env up --build  five nodes, as a separate project

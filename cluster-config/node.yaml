@@ -41,7 +41,7 @@ node:
 
 membership:
   # Replaces a member that restarts with an empty data directory, if a majority of the members responds. Must be true on
-  # that member and on the leader. See "Replace a lost disk" in docs/members.md.
+  # that member and on the leader. See "Replace a lost disk" in docs/operations/members.md.
   auto-replace: false
 
 raft:
@@ -65,7 +65,7 @@ raft:
   # log instead of a full snapshot.
   preserved-log-entries: 20000  # 100..10000000
 
-# Detection of a slow or failed disk: see "A disk is slow or fails" in docs/runbooks.md.
+# Detection of a slow or failed disk: see "A disk is slow or fails" in docs/operations/runbooks.md.
 disk:
   # The disk counts as slow if a write has been waiting for fsync for this long. A leader with a slow disk transfers
   # leadership to a node whose disk is not slow.
@@ -73,7 +73,7 @@ disk:
   # The disk counts as failed, and the node exits, if a write has been waiting this long. At least 3 times slow-after.
   failed-after: 30s             # 2s..1h
 
-# Scheduled backups: see docs/backup.md.
+# Scheduled backups: see docs/operations/backup.md.
 backup:
   # A directory outside data-dir, preferably on another disk. Several nodes may share it. Empty: no scheduled backups.
   dir: ""
@@ -141,7 +141,7 @@ limits:
   # Capped at 90% of the total connection limit. Behind a proxy, all clients share one address.
   max-connections-per-address: 100000  # 1..10000000
 
-# TLS on all ports: see docs/security.md. All files are in PEM format.
+# TLS on all ports: see docs/operations/security.md. All files are in PEM format.
 tls:
   # "accept" and "prefer" also accept plaintext. They are the intermediate steps for enabling TLS without downtime.
   mode: "off"                   # off, accept, prefer or required
@@ -157,7 +157,7 @@ tls:
   # The age at which gRPC and Raft connections are re-established, so that certificates are verified again.
   connection-age: 1h            # 5s..24h
 
-# Authentication and access control: see docs/security.md.
+# Authentication and access control: see docs/operations/security.md.
 auth:
   # "closed" enforces access control: callers need permissions. A leader with this value enforces it in the whole
   # cluster, and only an operator can turn it off again.
@@ -252,7 +252,7 @@ consul:
   # The token needs write access to all services and nodes. Any client that may register in Consul can then register
   # here. In Consul, copied instances belong to nodes named registry-*.
   # Requests for KV, sessions and events are forwarded with this token, so limit it to the keys that callers may use
-  # (see docs/migrate.md).
+  # (see docs/guides/migrate.md).
   # Copied instances remain if the bridge is removed. PUT /v1/catalog/deregister deletes them on either side.
   bridge: ""
   # The datacenter name in responses and in DNS names.

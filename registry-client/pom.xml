@@ -160,7 +160,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
-              <!-- Allowlist of the dependencies that applications inherit. docs/adr/0014 gives the reasons. -->
+              <!-- Allowlist of the dependencies that applications inherit. docs/internals/adr/0014 gives the reasons. -->
               <execution>
                 <id>enforce-what-applications-get</id>
                 <goals>
@@ -169,7 +169,7 @@
                 <configuration>
                   <rules>
                     <bannedDependencies>
-                      <message>Applications would get a dependency that docs/adr/0014 does not list. Remove it, or add it there and here.</message>
+                      <message>Applications would get a dependency that docs/internals/adr/0014 does not list. Remove it, or add it there and here.</message>
                       <excludes>
                         <exclude>*:*:*:*:compile</exclude>
                         <exclude>*:*:*:*:runtime</exclude>

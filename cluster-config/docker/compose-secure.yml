@@ -1,5 +1,5 @@
 # Overlay for docker-compose.yml that requires TLS and enforces access control. secure.env selects both files, and
-# docs/deploy.md explains how to create .secrets. Paths are relative to the root of the checkout.
+# docs/operations/deploy.md explains how to create .secrets. Paths are relative to the root of the checkout.
 
 x-node: &node
   depends_on: &after-secrets

@@ -1,7 +1,7 @@
 # A three-node registry: kubectl apply -f cluster-config/kubernetes/registry.yaml
 #
 # First push the image (cluster-config/docker/Dockerfile) to a container registry, and set its name in the StatefulSet.
-# Scaling the StatefulSet does not change the membership: add and remove members with registryctl. See docs/deploy.md.
+# Scaling the StatefulSet does not change the membership: add and remove members with registryctl. See docs/operations/deploy.md.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -1,5 +1,5 @@
 # Alerts for registry nodes. Scrape each cluster as a separate job named "registry" or "registry-...".
-# docs/metrics.md describes the metrics. Severity "critical" needs attention now, and "warning" within the day.
+# docs/reference/metrics.md describes the metrics. Severity "critical" needs attention now, and "warning" within the day.
 groups:
   - name: registry
     rules:
@@ -79,7 +79,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The disk of {{ $labels.instance }} is slow
-          description: See "A disk is slow or fails" in docs/runbooks.md.
+          description: See "A disk is slow or fails" in docs/operations/runbooks.md.
 
       - alert: RegistryStorageRepairing
         expr: registry_storage_repairing == 1
@@ -87,21 +87,21 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has not finished repairing its log"
-          description: See "A node repairs its storage" in docs/runbooks.md.
+          description: See "A node repairs its storage" in docs/operations/runbooks.md.
 
       - alert: RegistryStorageDamaged
         expr: registry_storage_repairs_total{kind!="torn_write"} > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} found damaged files when it started"
-          description: Check its disk. See "A node repairs its storage" in docs/runbooks.md.
+          description: Check its disk. See "A node repairs its storage" in docs/operations/runbooks.md.
 
       - alert: RegistryCertificateExpires
         expr: registry_certificate_expires_seconds < 14 * 86400
         labels: { severity: warning }
         annotations:
           summary: The certificate or the CA of {{ $labels.instance }} expires within 14 days
-          description: The log of the node names the certificate. See "Renew" in docs/security.md.
+          description: The log of the node names the certificate. See "Renew" in docs/operations/security.md.
 
       - alert: RegistryConnectionsRunOut
         # In a three-node cluster, two nodes must have capacity for the clients of the third.
@@ -110,14 +110,14 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} is using more than two thirds of its connection limit"
-          description: See "Connections" in docs/sizing.md.
+          description: See "Connections" in docs/operations/sizing.md.
 
       - alert: RegistryStateDiverged
         expr: registry_agreement_diverged == 1
         labels: { severity: critical }
         annotations:
           summary: The state of {{ $labels.instance }} has diverged from the majority
-          description: The node has stopped serving clients. See "A node's state differs" in docs/runbooks.md before restarting it.
+          description: The node has stopped serving clients. See "A node's state differs" in docs/operations/runbooks.md before restarting it.
 
       - alert: RegistryStateNotCompared
         expr: changes(registry_agreement_agreed_index[10m]) == 0 and registry_raft_leader_known == 1

@@ -1,17 +1,17 @@
 package io.serviceregistry.bench;
 
-import io.serviceregistry.bench.check.CheckCommand;
-import io.serviceregistry.bench.dns.DnsCommand;
-import io.serviceregistry.bench.doors.DoorsCommand;
-import io.serviceregistry.bench.fault.FaultsCommand;
-import io.serviceregistry.bench.health.ChecksCommand;
+import io.serviceregistry.bench.benchmark.compare.CompareCommand;
+import io.serviceregistry.bench.benchmark.compat.CompatBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.dns.DnsBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.health.HealthCheckBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.profile.ProfileCommand;
+import io.serviceregistry.bench.benchmark.security.SecurityBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.size.SizeBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.visibility.VisibilityCommand;
+import io.serviceregistry.bench.benchmark.watch.WatchBenchmarkCommand;
 import io.serviceregistry.bench.load.LoadCommand;
-import io.serviceregistry.bench.peer.CompareCommand;
-import io.serviceregistry.bench.profile.ProfileCommand;
-import io.serviceregistry.bench.security.SecurityCommand;
-import io.serviceregistry.bench.size.SizeCommand;
-import io.serviceregistry.bench.visibility.VisibleCommand;
-import io.serviceregistry.bench.watch.WatchCommand;
+import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
+import io.serviceregistry.bench.robustness.scenario.FaultsCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -25,14 +25,14 @@ import picocli.CommandLine.Command;
             CompareCommand.class,
             ProfileCommand.class,
             FaultsCommand.class,
-            WatchCommand.class,
-            VisibleCommand.class,
-            SizeCommand.class,
-            ChecksCommand.class,
-            SecurityCommand.class,
-            DoorsCommand.class,
-            DnsCommand.class,
-            CheckCommand.class
+            WatchBenchmarkCommand.class,
+            VisibilityCommand.class,
+            SizeBenchmarkCommand.class,
+            HealthCheckBenchmarkCommand.class,
+            SecurityBenchmarkCommand.class,
+            CompatBenchmarkCommand.class,
+            DnsBenchmarkCommand.class,
+            CheckHistoryCommand.class
         },
         description = "Runs benchmarks and fault injection tests on clusters that it starts on this machine.")
 public final class Main {

@@ -13,7 +13,7 @@ import com.tngtech.archunit.lang.ArchRule;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule nothingKnowsTheNode = noClasses()
+    static final ArchRule doesNotDependOnNodeClasses = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.serviceregistry.node..")
@@ -28,7 +28,7 @@ class ArchitectureTest {
             slices().matching("io.serviceregistry.bench.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule namesSayWhat = noClasses()
+    static final ArchRule classNamesHaveNoVagueSuffix = noClasses()
             .should()
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
             .because("a class name should describe the class");

@@ -16,15 +16,15 @@ class ReleasedCommandsTest {
      * their keys in the list of released names to the current class name.
      */
     private static final Map<String, String> IN_JSON = Map.of(
-            "report.Environment", "io.serviceregistry.bench.report.Environment",
-            "report.Comparison", "io.serviceregistry.bench.report.Comparison",
-            "peer.Plan", "io.serviceregistry.bench.peer.Plan");
+            "report.Environment", "io.serviceregistry.bench.report.RunEnvironment",
+            "report.Comparison", "io.serviceregistry.bench.report.PairedComparison",
+            "peer.Plan", "io.serviceregistry.bench.benchmark.compare.ComparePlan");
 
     @Test
-    void everyReleasedCommandAndOptionIsTaken() {
-        SortedSet<String> today = new TreeSet<>();
-        add("registry-bench", new CommandLine(Main.class), today);
-        ReleasedNames.assertKept("commands.txt", today);
+    void acceptsEveryReleasedCommandAndOption() {
+        SortedSet<String> current = new TreeSet<>();
+        add("registry-bench", new CommandLine(Main.class), current);
+        ReleasedNames.assertKept("commands.txt", current);
     }
 
     private static void add(String name, CommandLine command, SortedSet<String> lines) {
@@ -39,12 +39,12 @@ class ReleasedCommandsTest {
 
     @Test
     void everyReleasedKeyOfAComparisonIsWritten() throws ClassNotFoundException {
-        SortedSet<String> today = new TreeSet<>();
+        SortedSet<String> current = new TreeSet<>();
         for (Map.Entry<String, String> each : IN_JSON.entrySet()) {
             for (RecordComponent key : Class.forName(each.getValue()).getRecordComponents()) {
-                today.add(each.getKey() + '.' + key.getName());
+                current.add(each.getKey() + '.' + key.getName());
             }
         }
-        ReleasedNames.assertKept("json-of-comparisons.txt", today);
+        ReleasedNames.assertKept("json-of-comparisons.txt", current);
     }
 }

@@ -35,20 +35,20 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     private static final List<String> SERVING_STATUS = List.of("UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN");
     private static final int SERVING = 1;
     private static final int PREFIX_BYTES = 5; // compression flag and message length
-    private static final int MAX_ANSWER_BYTES = 1_024; // a normal response has 7 bytes
+    private static final int MAX_RESPONSE_BYTES = 1_024; // a normal response has 7 bytes
 
     private final String service;
     private final Map<String, String> metadata;
-    private final CompletableFuture<Finding> finding;
-    private final ByteBuffer answer = ByteBuffer.allocate(MAX_ANSWER_BYTES);
+    private final CompletableFuture<ProbeResult> result;
+    private final ByteBuffer response = ByteBuffer.allocate(MAX_RESPONSE_BYTES);
 
-    GrpcProbe(String service, Map<String, String> metadata, CompletableFuture<Finding> finding) {
+    GrpcProbe(String service, Map<String, String> metadata, CompletableFuture<ProbeResult> result) {
         this.service = service;
         this.metadata = metadata;
-        this.finding = finding;
+        this.result = result;
     }
 
-    void ask(Channel channel, Target target) {
+    void start(Channel channel, ProbeTarget target) {
         ProbeTls.addTo(channel, target, metadata, "h2");
         channel.pipeline()
                 .addLast(
@@ -57,7 +57,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
                                 .gracefulShutdownTimeoutMillis(0)
                                 .build(),
                         new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()),
-                        new BrokenOff(finding));
+                        new ConnectionFailureHandler(result));
         var opening = new Http2StreamChannelBootstrap(channel).open();
         opening.addListener(done -> {
             if (done.isSuccess()) {
@@ -67,9 +67,9 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the stream
-    private void send(Channel stream, Target target) {
+    private void send(Channel stream, ProbeTarget target) {
         byte[] request = StringValue.of(service).toByteArray();
-        stream.pipeline().addLast(this, new BrokenOff(finding));
+        stream.pipeline().addLast(this, new ConnectionFailureHandler(result));
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
                 .scheme(target.tls() ? "https" : "http")
@@ -94,19 +94,20 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     protected void channelRead0(ChannelHandlerContext context, Http2StreamFrame frame)
             throws InvalidProtocolBufferException {
         if (frame instanceof Http2DataFrame data) {
-            answer.put(data.content().nioBuffer()); // an overflow throws, and counts as a protocol error
+            response.put(data.content().nioBuffer()); // an overflow throws, and counts as a protocol error
         } else if (frame instanceof Http2HeadersFrame trailers && trailers.isEndStream()) {
-            finding.complete(verdict(trailers.headers()));
+            result.complete(toResult(trailers.headers()));
         }
     }
 
-    private Finding verdict(Http2Headers trailers) throws InvalidProtocolBufferException {
+    private ProbeResult toResult(Http2Headers trailers) throws InvalidProtocolBufferException {
         Status status = Status.fromCodeValue(trailers.getInt("grpc-status", Status.Code.UNKNOWN.value()));
         if (!status.isOk()) {
-            return Finding.critical("gRPC " + status.getCode());
+            return ProbeResult.critical("gRPC " + status.getCode());
         }
-        int serving = Int32Value.parseFrom(answer.flip().position(PREFIX_BYTES)).getValue();
+        int serving =
+                Int32Value.parseFrom(response.flip().position(PREFIX_BYTES)).getValue();
         String output = "gRPC " + SERVING_STATUS.get(serving >= 0 && serving < SERVING_STATUS.size() ? serving : 0);
-        return serving == SERVING ? Finding.passing(output) : Finding.critical(output);
+        return serving == SERVING ? ProbeResult.passing(output) : ProbeResult.critical(output);
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param redirects the number of redirects before this request
  */
-record HttpHop(Target target, HttpQuestion question, int redirects) {
+record HttpHop(ProbeTarget target, HttpProbeSpec request, int redirects) {
     /** Maximum number of redirects per probe. Matches Go's HTTP client, which sends at most ten requests. */
     static final int MAX_REDIRECTS = 9;
 
@@ -34,28 +34,28 @@ record HttpHop(Target target, HttpQuestion question, int redirects) {
 
     /** Returns the next hop, or empty if the location is not a valid HTTP or HTTPS URL. */
     Optional<HttpHop> follow(int status, String location) {
-        Matcher url = REFERENCE.matcher(HttpQuestion.escaped(location.getBytes(ISO_8859_1)));
+        Matcher url = REFERENCE.matcher(HttpProbeSpec.escaped(location.getBytes(ISO_8859_1)));
         if (location.isEmpty() || !url.matches()) {
             return Optional.empty();
         }
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        headers.putAll(question.headers());
+        headers.putAll(request.headers());
         boolean relative = url.group(1) == null && url.group(2) == null;
-        Optional<Target> next = relative ? Optional.of(target) : findTarget(url.group(1), url.group(2), headers);
-        boolean keepsMethod = status >= 307 || question.method().equals("HEAD");
+        Optional<ProbeTarget> next = relative ? Optional.of(target) : findTarget(url.group(1), url.group(2), headers);
+        boolean keepsMethod = status >= 307 || request.method().equals("HEAD");
         return next.map(to -> new HttpHop(
                 to,
-                new HttpQuestion(
-                        keepsMethod ? question.method() : "GET",
-                        resolve(relative ? question.path() : "/", url.group(3), url.group(4)),
+                new HttpProbeSpec(
+                        keepsMethod ? request.method() : "GET",
+                        resolve(relative ? request.path() : "/", url.group(3), url.group(4)),
                         headers,
-                        question.statuses(),
-                        question.bodyContains()),
+                        request.statuses(),
+                        request.bodyContains()),
                 redirects + 1));
     }
 
     /** Returns the target of a redirect and adapts the headers to it: credentials go only to the server they were configured for. */
-    private Optional<Target> findTarget(
+    private Optional<ProbeTarget> findTarget(
             @Nullable String scheme, @Nullable String authority, Map<String, String> headers) {
         Matcher parts = AUTHORITY.matcher(Objects.requireNonNullElse(authority, ""));
         if ((scheme != null && !scheme.matches("(?i)https?")) || !parts.matches()) {
@@ -63,7 +63,7 @@ record HttpHop(Target target, HttpQuestion question, int redirects) {
         }
         boolean tls = scheme == null ? target.tls() : scheme.equalsIgnoreCase("https");
         String given = Objects.requireNonNullElse(parts.group(4), "");
-        int port = given.isEmpty() ? Target.defaultPort(tls) : Integer.parseInt(given);
+        int port = given.isEmpty() ? ProbeTarget.defaultPort(tls) : Integer.parseInt(given);
         if (port < 1 || port > 65_535) {
             return Optional.empty();
         }
@@ -73,9 +73,9 @@ record HttpHop(Target target, HttpQuestion question, int redirects) {
             CREDENTIALS.forEach(headers::remove);
         }
         if (parts.group(1) != null) {
-            headers.putIfAbsent("Authorization", HttpQuestion.basicAuthorization(parts.group(1)));
+            headers.putIfAbsent("Authorization", HttpProbeSpec.basicAuthorization(parts.group(1)));
         }
-        return Optional.of(new Target(host, port, tls, target.skipVerify()));
+        return Optional.of(new ProbeTarget(host, port, tls, target.skipVerify()));
     }
 
     /** Resolves a relative path and query against a base path (RFC 3986, section 5.2). */

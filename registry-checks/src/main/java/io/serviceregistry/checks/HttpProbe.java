@@ -26,46 +26,46 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     static final int MAX_BODY_BYTES = 1 << 20;
 
     private final HttpHop hop;
-    private final HttpQuestion question;
-    private final Dialler.Redirects redirects;
-    private final PendingFinding finding;
-    private final ResponseReader response;
+    private final HttpProbeSpec spec;
+    private final ProbeConnector.RedirectConnector redirects;
+    private final ProbeFuture result;
+    private final LenientHttpResponseParser response;
     /** The expected body text with one char per UTF-8 byte, like {@link #tail}, because a chunk may end within a multi-byte character. */
-    private final String wanted;
+    private final String expectedText;
 
     private String tail = "";
     private boolean found;
     private boolean redirected;
     private int bodyBytes;
 
-    private HttpProbe(HttpHop hop, Dialler.Redirects redirects, PendingFinding finding) {
+    private HttpProbe(HttpHop hop, ProbeConnector.RedirectConnector redirects, ProbeFuture result) {
         this.hop = hop;
-        this.question = hop.question();
+        this.spec = hop.request();
         this.redirects = redirects;
-        this.finding = finding;
-        this.response = new ResponseReader(question.method().equals("HEAD"), this::search);
-        this.wanted = bytesOf(question.bodyContains());
-        this.found = wanted.isEmpty();
+        this.result = result;
+        this.response = new LenientHttpResponseParser(spec.method().equals("HEAD"), this::search);
+        this.expectedText = bytesOf(spec.bodyContains());
+        this.found = expectedText.isEmpty();
     }
 
-    static Dialler.Talk talk(HttpHop hop, Dialler.Redirects redirects) {
-        return (channel, finding) -> new HttpProbe(hop, redirects, finding).ask(channel, hop.target());
+    static ProbeConnector.Protocol protocol(HttpHop hop, ProbeConnector.RedirectConnector redirects) {
+        return (channel, result) -> new HttpProbe(hop, redirects, result).sendRequest(channel, hop.target());
     }
 
-    private void ask(Channel channel, Target target) {
+    private void sendRequest(Channel channel, ProbeTarget target) {
         FullHttpRequest request = new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.valueOf(question.method()), question.path(), Unpooled.EMPTY_BUFFER);
+                HttpVersion.HTTP_1_1, HttpMethod.valueOf(spec.method()), spec.path(), Unpooled.EMPTY_BUFFER);
         HttpHeaders headers = request.headers()
                 .set("Host", target.hostHeader())
                 .set("User-Agent", USER_AGENT)
                 .set("Accept", "*/*");
-        question.headers().forEach((name, value) -> headers.set(name, bytesOf(value.strip())));
+        spec.headers().forEach((name, value) -> headers.set(name, bytesOf(value.strip())));
         headers.set("Connection", "close").remove("Transfer-Encoding").remove("Content-Length");
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
             headers.set("Content-Length", 0);
         }
-        ProbeTls.addTo(channel, target, question.headers(), "http/1.1");
-        channel.pipeline().addLast(new HttpRequestEncoder(), this, new BrokenOff(finding));
+        ProbeTls.addTo(channel, target, spec.headers(), "http/1.1");
+        channel.pipeline().addLast(new HttpRequestEncoder(), this, new ConnectionFailureHandler(result));
         channel.writeAndFlush(request).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
@@ -77,20 +77,20 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         try {
             response.read(bytes);
         } catch (ProtocolException e) {
-            finding.complete(Finding.critical(FailureText.OTHER_PROTOCOL));
+            result.complete(ProbeResult.critical(ConnectionErrorText.OTHER_PROTOCOL));
             return;
         }
         if (!response.hasHead()) {
             return;
         }
-        if (question.follows(response.status())) {
+        if (spec.follows(response.status())) {
             followRedirect(context);
         } else if (response.isComplete() || bodyBytes >= MAX_BODY_BYTES) {
-            finding.complete(verdict());
+            result.complete(toResult());
         } else if (found) {
-            finding.settle(verdict());
+            result.setResultOnTimeout(toResult());
         } else {
-            finding.note("HTTP " + response.status() + ", without an end");
+            result.setProgress("HTTP " + response.status() + ", without an end");
         }
     }
 
@@ -99,7 +99,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         if (!response.hasHead()) {
             context.fireChannelInactive();
         } else if (!redirected) {
-            finding.complete(verdict());
+            result.complete(toResult());
         }
     }
 
@@ -108,7 +108,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         if (!response.hasHead()) {
             context.fireExceptionCaught(failure);
         } else if (!redirected) {
-            finding.complete(verdict());
+            result.complete(toResult());
         }
     }
 
@@ -118,12 +118,12 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         String output = "HTTP " + response.status();
         HttpHop next = hop.follow(response.status(), response.location()).orElse(null);
         if (next == null) {
-            finding.complete(Finding.critical(output + " without a valid Location"));
+            result.complete(ProbeResult.critical(output + " without a valid Location"));
         } else if (next.redirects() > HttpHop.MAX_REDIRECTS) {
-            finding.complete(Finding.critical(output + " after " + HttpHop.MAX_REDIRECTS + " redirects"));
+            result.complete(ProbeResult.critical(output + " after " + HttpHop.MAX_REDIRECTS + " redirects"));
         } else {
-            finding.note(output);
-            redirects.follow(next.target(), talk(next, redirects), finding);
+            result.setProgress(output);
+            redirects.follow(next.target(), protocol(next, redirects), result);
         }
     }
 
@@ -131,17 +131,17 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         bodyBytes += chunk.readableBytes();
         if (!found) {
             String text = tail + chunk.toString(StandardCharsets.ISO_8859_1);
-            found = text.contains(wanted);
-            tail = text.substring(Math.max(0, text.length() - wanted.length()));
+            found = text.contains(expectedText);
+            tail = text.substring(Math.max(0, text.length() - expectedText.length()));
         }
     }
 
-    private Finding verdict() {
+    private ProbeResult toResult() {
         int status = response.status();
-        Health health = question.healthOf(status);
-        return health == Health.PASSING && !found
-                ? Finding.critical("HTTP " + status + " without the expected text")
-                : new Finding(health, "HTTP " + status);
+        ProbeStatus health = spec.healthOf(status);
+        return health == ProbeStatus.PASSING && !found
+                ? ProbeResult.critical("HTTP " + status + " without the expected text")
+                : new ProbeResult(health, "HTTP " + status);
     }
 
     private static String bytesOf(String text) {

@@ -22,11 +22,11 @@ final class ProbeTls {
     private ProbeTls() {}
 
     /** Adds a TLS handler if the target uses TLS, and offers the protocol through ALPN. */
-    static void addTo(Channel channel, Target target, Map<String, String> headers, String protocol) {
+    static void addTo(Channel channel, ProbeTarget target, Map<String, String> headers, String protocol) {
         if (!target.tls()) {
             return;
         }
-        String name = nameOf(target, headers);
+        String name = serverName(target, headers);
         SslHandler tls = BY_SKIP_VERIFY
                 .computeIfAbsent(target.skipVerify(), ProbeTls::context)
                 .newHandler(channel.alloc(), name, target.port());
@@ -34,7 +34,7 @@ final class ProbeTls {
         // Netty 4.2 verifies host names by default, but 4.1 does not.
         parameters.setEndpointIdentificationAlgorithm(target.skipVerify() ? "" : "HTTPS");
         parameters.setApplicationProtocols(new String[] {protocol});
-        if (!Lookups.isAddress(name) && name.matches("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?")) {
+        if (!ProbeHostResolver.isAddress(name) && name.matches("[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?")) {
             // By default, the JDK sends SNI only for host names that contain a dot.
             parameters.setServerNames(List.of(new SNIHostName(name)));
         }
@@ -44,9 +44,10 @@ final class ProbeTls {
     }
 
     /** Returns the name for SNI and certificate verification: the target host, or the Host header if the target is an IP address. */
-    private static String nameOf(Target target, Map<String, String> headers) {
+    private static String serverName(ProbeTarget target, Map<String, String> headers) {
         return headers.entrySet().stream()
-                .filter(header -> header.getKey().equalsIgnoreCase("Host") && Lookups.isAddress(target.host()))
+                .filter(header ->
+                        header.getKey().equalsIgnoreCase("Host") && ProbeHostResolver.isAddress(target.host()))
                 .map(header -> header.getValue().strip().replaceFirst(":[0-9]+$", ""))
                 .findFirst()
                 .orElse(target.host());

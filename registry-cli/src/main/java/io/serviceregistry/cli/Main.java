@@ -1,10 +1,10 @@
 package io.serviceregistry.cli;
 
-import io.serviceregistry.cli.command.Installation;
 import io.serviceregistry.cli.command.RegistryCtl;
-import io.serviceregistry.cli.command.Surroundings;
+import io.serviceregistry.cli.command.common.InstallationPaths;
+import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.output.Terminal;
-import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.cli.time.SystemCliClock;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -24,16 +24,16 @@ public final class Main {
         // The agent needs the event loops: if it exits for a restart, its client stays open. All other commands have
         // closed theirs.
         if (!List.of(args).contains("agent")) {
-            EventLoops.stop();
+            GrpcEventLoops.stop();
         }
         System.exit(exitCode);
     }
 
     /** Runs one command and returns its exit code. */
     static int run(String... args) {
-        Libraries.configure();
+        LibraryDefaults.configure();
         Map<String, String> environment = environment();
-        Surroundings surroundings = new Surroundings(
+        ProcessContext context = new ProcessContext(
                 environment,
                 installation(),
                 System.getProperty("registryctl.program", "registryctl"),
@@ -42,8 +42,8 @@ public final class Main {
                         Boolean.getBoolean("registryctl.tty"),
                         Boolean.getBoolean("registryctl.error-tty"),
                         environment),
-                new SystemClock());
-        return RegistryCtl.commandLine(surroundings, args).execute(args);
+                new SystemCliClock());
+        return RegistryCtl.commandLine(context, args).execute(args);
     }
 
     /** Returns the user's environment. Restores {@code LC_ALL}, which the launcher overrides if the user's locale is not UTF-8. */
@@ -56,9 +56,11 @@ public final class Main {
         return environment;
     }
 
-    private static @Nullable Installation installation() {
+    private static @Nullable InstallationPaths installation() {
         String nodes = System.getProperty("registryctl.node-jars");
         String localCluster = System.getProperty("registryctl.local-cluster");
-        return nodes == null || localCluster == null ? null : new Installation(Path.of(nodes), Path.of(localCluster));
+        return nodes == null || localCluster == null
+                ? null
+                : new InstallationPaths(Path.of(nodes), Path.of(localCluster));
     }
 }

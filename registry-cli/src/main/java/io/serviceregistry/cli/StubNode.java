@@ -16,7 +16,7 @@ import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 
-/** A stub gRPC server with fixed responses for the {@link Rehearsal}, because the node may not be installed with registryctl. */
+/** A stub gRPC server with fixed responses for the {@link CliClassLoadingRehearsal}, because the node may not be installed with registryctl. */
 final class StubNode {
     private StubNode() {}
 

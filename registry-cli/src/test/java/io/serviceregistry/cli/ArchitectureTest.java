@@ -15,16 +15,17 @@ import java.time.Instant;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule onlyTheClientLibraryTalksToNodes = noClasses()
+    static final ArchRule onlyThePublicClientCallsNodes = noClasses()
             .that()
-            .doNotBelongToAnyOf(StubNode.class, EventLoops.class) // used only for startup and exit, and call no node
+            .doNotBelongToAnyOf(
+                    StubNode.class, GrpcEventLoops.class) // used only for startup and exit, and call no node
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.serviceregistry.proto..", "io.serviceregistry.client.internal..")
             .because("what the public client cannot do, an application cannot do either");
 
     @ArchTest
-    static final ArchRule nothingKnowsTheNode =
+    static final ArchRule nothingDependsOnTheNode =
             noClasses().should().dependOnClassesThat().resideInAnyPackage("io.serviceregistry.node..");
 
     @ArchTest
@@ -52,7 +53,11 @@ class ArchitectureTest {
             slices().matching("io.serviceregistry.cli.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule namesSayWhat = noClasses()
+    static final ArchRule commandPackagesAreFreeOfCycles =
+            slices().matching("io.serviceregistry.cli.command.(**)").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule noVagueClassNameSuffixes = noClasses()
             .should()
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
             .because("a class is named after what it is");

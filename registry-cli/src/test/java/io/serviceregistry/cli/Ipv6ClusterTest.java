@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.serviceregistry.cli.command.RegistryCtl;
-import io.serviceregistry.cli.command.Surroundings;
+import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.node.http.StandardEventSource;
+import io.serviceregistry.node.protocol.http.StandardEventSource;
+import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.Site;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,9 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the nodes, the client, registryctl and the web UI work with IPv6 addresses only. */
 class Ipv6ClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final LeasePolicy OUTLASTS_THE_TEST = LeasePolicy.ofTtl(Duration.ofHours(1));
-    private static final String WATCH_OF_A_PAGE = "/v1/watch?namespace=default&filter=all&read.consistency=local";
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final LeasePolicy LONG_LEASE = LeasePolicy.ofTtl(Duration.ofHours(1));
+    private static final String UI_WATCH_PATH = "/v1/watch?namespace=default&filter=all&read.consistency=local";
     private static final Pattern HTTP_ADDRESS = Pattern.compile("\"http_address\": ?\"([^\"]+)\"");
 
     private final HttpClient browser = HttpClient.newBuilder()
@@ -45,17 +45,17 @@ class Ipv6ClusterTest {
     Path directory = Path.of("");
 
     @Test
-    void aClusterServesClientsCommandsAndPagesOnIpv6Alone() throws Exception {
+    void servesTheClientTheCliAndTheWebUiOverIpv6Only() throws Exception {
         assumeThat(hasIpv6()).as("this machine has a loopback address of IPv6").isTrue();
-        try (NodeProcesses nodes = NodeProcesses.planned(3, directory, Site.IPV6_LOOPBACK)
+        try (NodeProcesses nodes = NodeProcesses.planned(3, directory, NodeEnvironment.IPV6_LOOPBACK)
                         .withHttp(2)
                         .startAndAwait();
                 RegistryClient client = RegistryClient.builder()
                         .addresses(nodes.addresses())
-                        .callDeadline(PATIENCE) // the nodes listen before a leader is elected
+                        .callDeadline(TIMEOUT) // the nodes listen before a leader is elected
                         .build()) {
             client.register(
-                    InstanceSpec.of("payments", "p1", "http://[::1]:8001").withLease(OUTLASTS_THE_TEST));
+                    InstanceSpec.of("payments", "p1", "http://[::1]:8001").withLease(LONG_LEASE));
             for (String node : nodes.addresses()) { // verifies that followers can reach the leader
                 assertThat(registryctl(node, "discover", "payments", "--timeout=120s"))
                         .contains("p1", "http://[::1]:8001");
@@ -67,7 +67,7 @@ class Ipv6ClusterTest {
             assertThat(linksToMembers(home))
                     .hasSize(2)
                     .allSatisfy(link -> assertThat(get(link).body()).contains("app.js"));
-            try (StandardEventSource events = new StandardEventSource(home + WATCH_OF_A_PAGE)) {
+            try (StandardEventSource events = new StandardEventSource(home + UI_WATCH_PATH)) {
                 assertThat(events.next("snapshot").data()).contains("http://[::1]:8001");
                 client.register(InstanceSpec.of("payments", "p2", "http://[::1]:8002"));
                 assertThat(events.next("changes").data()).contains("http://[::1]:8002");
@@ -85,22 +85,22 @@ class Ipv6ClusterTest {
     }
 
     private HttpResponse<String> get(String uri) throws Exception {
-        HttpResponse<String> answer = browser.send(
-                HttpRequest.newBuilder(URI.create(uri)).timeout(PATIENCE).build(), BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer;
+        HttpResponse<String> response = browser.send(
+                HttpRequest.newBuilder(URI.create(uri)).timeout(TIMEOUT).build(), BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response;
     }
 
     private String registryctl(String node, String... command) {
         RecordingTerminal terminal = new RecordingTerminal();
-        Surroundings surroundings = new Surroundings(
+        ProcessContext context = new ProcessContext(
                 Map.of("REGISTRY_ADDRESSES", node),
                 null,
                 "registryctl",
                 directory,
                 terminal.terminal(),
                 new ManualClock());
-        int exitCode = RegistryCtl.commandLine(surroundings).execute(command);
+        int exitCode = RegistryCtl.commandLine(context).execute(command);
         assertThat(exitCode).as(terminal.err()).isZero();
         return terminal.out();
     }

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 @LongForm
 class LostMajorityClusterTest {
     @Test
-    void oneDiskRestoresInstancesAndTokensAndTheNewClusterCanReplaceADisk(@TempDir Path temporary) throws Exception {
+    void recoversInstancesAndTokensFromOneNodeAndThenReplacesADisk(@TempDir Path temporary) throws Exception {
         try (RegistryctlScript ctl = new RegistryctlScript(temporary)) {
-            done(ctl, """
+            runOk(ctl, """
                     r cluster up --secure --port-offset %d
                     r token create pay --allow discover:payments --out pay.token
                     r register payments --id p1 --ttl none
@@ -26,7 +26,7 @@ class LostMajorityClusterTest {
                     rm -r office/.local-cluster/n[12]/data
                     """.formatted(RegistryctlScript.PORT_OFFSET));
 
-            Run recovery = done(ctl, """
+            Run recovery = runOk(ctl, """
                     r cluster down
                     r backup salvage salvaged.backup --config office/.local-cluster/n3/node.yaml
                     r cluster up --recover salvaged.backup
@@ -34,15 +34,15 @@ class LostMajorityClusterTest {
 
             assertThat(recovery.out()).contains("salvaged 2 instances", "proved committed", "may be missing");
             assertThat(recovery.err()).contains("n3: moved the former data to", "before-recovery-1");
-            assertThat(done(ctl, "r discover payments --token-file pay.token").out())
+            assertThat(runOk(ctl, "r discover payments --token-file pay.token").out())
                     .contains("p1", "p2");
 
             // The command returns once n2 is healthy, which requires n2 to learn the new cluster id.
-            done(ctl, "r cluster kill n2; rm -r office/.local-cluster/n2/data; r cluster start n2");
+            runOk(ctl, "r cluster kill n2; rm -r office/.local-cluster/n2/data; r cluster start n2");
         }
     }
 
-    private static Run done(RegistryctlScript ctl, String script) throws Exception {
+    private static Run runOk(RegistryctlScript ctl, String script) throws Exception {
         Run run = ctl.bash("""
                 export REGISTRY_MEMBERSHIP_AUTO_REPLACE=true
                 r() { "$ctl" "$@" --timeout 90s; }

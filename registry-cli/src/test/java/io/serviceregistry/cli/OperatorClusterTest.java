@@ -34,7 +34,7 @@ class OperatorClusterTest {
     }
 
     @Test
-    void aClusterOutlivesPausesRestartsMovesAndARestore() throws Exception {
+    void clusterSurvivesPausesRestartsMovesAndARestore() throws Exception {
         Run up = ctl.run("cluster", "up", "--port-offset", Integer.toString(PORT_OFFSET), "-o", "json");
         assertThat(up.exitCode()).as(up.toString()).isZero();
         String leader = up.json().get("leader").asText();
@@ -58,29 +58,29 @@ class OperatorClusterTest {
         assertThat(rolled.json().get("members"))
                 .allMatch(member -> member.get("healthy").asBoolean());
         assertThat(List.of(pid("n1"), pid("n2"), pid("n3"))).doesNotContainAnyElementsOf(before);
-        assertThat(found("payments")).containsExactly("p1");
+        assertThat(discoverIds("payments")).containsExactly("p1");
 
         // Registrations survive a full shutdown and a restart of all nodes on different ports.
         assertThat(ctl.run("cluster", "down").exitCode()).isZero();
         assertThat(ctl.run("services").exitCode()).isEqualTo(4);
-        Run moved = ctl.run("cluster", "move", "--port-offset", Integer.toString(PortOffsets.take()), "-o", "json");
+        Run moved = ctl.run("cluster", "move", "--port-offset", Integer.toString(PortOffsets.reserve()), "-o", "json");
         assertThat(moved.exitCode()).as(moved.toString()).isZero();
         assertThat(moved.json().get("members"))
                 .allMatch(member -> member.get("healthy").asBoolean());
-        assertThat(found("payments")).containsExactly("p1");
+        assertThat(discoverIds("payments")).containsExactly("p1");
 
         // A backup can be restored as a new cluster, but only into a directory without data.
         String backup = temporary.resolve("backup").toString();
         Run saved = ctl.run("backup", "save", backup, "-o", "json");
         assertThat(saved.exitCode()).as(saved.toString()).isZero();
-        Run refused = ctl.run("cluster", "up", "--restore", backup);
-        assertThat(refused.exitCode()).as(refused.toString()).isEqualTo(1);
-        assertThat(refused.err()).contains("has data; restore to another --dir");
+        Run rejected = ctl.run("cluster", "up", "--restore", backup);
+        assertThat(rejected.exitCode()).as(rejected.toString()).isEqualTo(1);
+        assertThat(rejected.err()).contains("has data; restore to another --dir");
         assertThat(ctl.run("cluster", "down", "--delete-data").exitCode()).isZero();
         Run restored = ctl.run(
                 "cluster", "up", "--port-offset", Integer.toString(PORT_OFFSET), "--restore", backup, "-o", "json");
         assertThat(restored.exitCode()).as(restored.toString()).isZero();
-        assertThat(found("payments")).containsExactly("p1");
+        assertThat(discoverIds("payments")).containsExactly("p1");
         Run status = ctl.run("status", "-o", "json");
         assertThat(status.json().get("nodes")).allSatisfy(node -> {
             assertThat(node.get("cluster").asText()).startsWith("local-");
@@ -90,7 +90,7 @@ class OperatorClusterTest {
         });
     }
 
-    private List<String> found(String service) throws Exception {
+    private List<String> discoverIds(String service) throws Exception {
         Run run = ctl.run("discover", service, "-o", "json");
         assertThat(run.exitCode()).as(run.toString()).isZero();
         return run.json().get("instances").findValuesAsText("instance_id");

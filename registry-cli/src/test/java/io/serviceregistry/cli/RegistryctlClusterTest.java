@@ -6,10 +6,10 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.cli.RegistryctlScript.Run;
 import io.serviceregistry.cli.command.RegistryCtl;
-import io.serviceregistry.cli.command.Surroundings;
+import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.PortOffsets;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
-import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.cli.time.SystemCliClock;
 import java.io.InputStream;
 import java.net.Socket;
 import java.net.URI;
@@ -33,14 +33,14 @@ class RegistryctlClusterTest {
     private static Run up;
 
     @BeforeAll
-    static void upWithACluster() throws Exception {
+    static void startCluster() throws Exception {
         ctl = new RegistryctlScript(temporary);
         up = ctl.run(
                 "cluster",
                 "up",
                 "--all-apis",
                 "--port-offset",
-                Integer.toString(PortOffsets.takeForAllApis()),
+                Integer.toString(PortOffsets.reserveForAllApis()),
                 "-o",
                 "json");
         assertThat(up.exitCode()).as(up.toString()).isZero();
@@ -74,7 +74,7 @@ class RegistryctlClusterTest {
     }
 
     @Test
-    void aClusterSurvivesTheLossOfItsLeaderAndForgetsNothing() throws Exception {
+    void clusterSurvivesLeaderFailureWithoutDataLoss() throws Exception {
         // The output of cluster up lists the leader and all members.
         String leader = up.json().get("leader").asText();
         assertThat(up.json().get("members")).hasSize(3);
@@ -97,7 +97,7 @@ class RegistryctlClusterTest {
                 "-o",
                 "json");
         assertThat(registered.exitCode()).as(registered.toString()).isZero();
-        assertThat(found("payments")).containsExactly("p1");
+        assertThat(discoverIds("payments")).containsExactly("p1");
 
         // A selector filters both discover and watch. An invalid selector is a usage error.
         assertThat(run("discover", "payments", "-l", "version=3", "-o", "json")
@@ -126,7 +126,7 @@ class RegistryctlClusterTest {
                         .get("node")
                         .asText())
                 .isEqualTo(leader);
-        assertThat(found("payments")).containsExactly("p1");
+        assertThat(discoverIds("payments")).containsExactly("p1");
         Run degraded = ctl.run("cluster", "status", "-o", "json");
         assertThat(degraded.exitCode()).as(degraded.toString()).isEqualTo(1);
         assertThat(degraded.member(leader).get("role").asText()).isEqualTo("stopped");
@@ -153,12 +153,12 @@ class RegistryctlClusterTest {
         });
 
         // A child command runs while its instance is registered, inherits the user's locale, and sets the exit code.
-        Run kept = ctl.bash("""
+        Run keepAlive = ctl.bash("""
             "$ctl" register payments --id p2 --keep-alive -- \
                 sh -c "echo \\"the command has \\$LC_ALL\\"; $ctl instance payments p2; exit 7"
             """);
-        assertThat(kept.exitCode()).as(kept.toString()).isEqualTo(7);
-        assertThat(kept.out()).contains("the command has C\n", "default/payments/p2");
+        assertThat(keepAlive.exitCode()).as(keepAlive.toString()).isEqualTo(7);
+        assertThat(keepAlive.out()).contains("the command has C\n", "default/payments/p2");
         assertThat(run("instance", "payments", "p2").exitCode()).isEqualTo(3);
 
         // A client whose lease was replaced by a newer registration is fenced.
@@ -182,7 +182,7 @@ class RegistryctlClusterTest {
         assertThat(run.out()).contains("owner=M\u00fcller", "Sicherung f\u00fcr M\u00fcller");
     }
 
-    private static List<String> found(String service) throws Exception {
+    private static List<String> discoverIds(String service) throws Exception {
         Run run = ctl.run("discover", service, "-o", "json");
         assertThat(run.exitCode()).as(run.toString()).isZero();
         return run.json().get("instances").findValuesAsText("instance_id");
@@ -192,14 +192,14 @@ class RegistryctlClusterTest {
     private static Run run(String... args) {
         RecordingTerminal terminal = new RecordingTerminal();
         String addresses = String.join(",", up.json().get("members").findValuesAsText("grpc"));
-        Surroundings surroundings = new Surroundings(
+        ProcessContext context = new ProcessContext(
                 Map.of("REGISTRY_ADDRESSES", addresses),
                 null,
                 "registryctl",
                 temporary,
                 terminal.terminal(),
-                new SystemClock());
-        int exitCode = RegistryCtl.commandLine(surroundings).execute(args);
+                new SystemCliClock());
+        int exitCode = RegistryCtl.commandLine(context).execute(args);
         return new Run(String.join(" ", args), exitCode, terminal.out(), terminal.err());
     }
 }

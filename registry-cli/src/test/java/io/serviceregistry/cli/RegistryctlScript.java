@@ -18,16 +18,16 @@ import java.util.concurrent.TimeUnit;
  * directory through an ASCII symlink.
  */
 final class RegistryctlScript implements AutoCloseable {
-    static final int PORT_OFFSET = PortOffsets.take();
+    static final int PORT_OFFSET = PortOffsets.reserve();
 
-    private static final String BEGIN = "ue=$'\\xc3\\xbc'\n";
+    private static final String PRELUDE = "ue=$'\\xc3\\xbc'\n";
 
     private final Path folder;
 
     /** Creates a checkout in the given directory that links to the build output of the real checkout. */
     RegistryctlScript(Path folder) throws IOException, InterruptedException {
         this.folder = folder;
-        Run made = bash("""
+        Run setup = bash("""
             office=$PWD/B${ue}ro
             mkdir -p "$office/registry-cli"
             cp -r "$CHECKOUT/registry-cli/bin" "$office/registry-cli/bin"
@@ -35,8 +35,8 @@ final class RegistryctlScript implements AutoCloseable {
             ln -s "$CHECKOUT/registry-node" "$office/registry-node"
             ln -s "$office" office
             """);
-        if (made.exitCode() != 0) {
-            throw new IllegalStateException(made.toString());
+        if (setup.exitCode() != 0) {
+            throw new IllegalStateException(setup.toString());
         }
     }
 
@@ -50,7 +50,7 @@ final class RegistryctlScript implements AutoCloseable {
 
     /** Runs a bash script in which {@code $ctl} is the path of registryctl and {@code $ue} is a lowercase u with an umlaut. */
     Run bash(String script) throws IOException, InterruptedException {
-        return start(List.of("bash", "-euc", BEGIN + "ctl=office/registry-cli/bin/registryctl\n" + script));
+        return start(List.of("bash", "-euc", PRELUDE + "ctl=office/registry-cli/bin/registryctl\n" + script));
     }
 
     /** Returns the process of a node of the local cluster. */
@@ -64,9 +64,9 @@ final class RegistryctlScript implements AutoCloseable {
     /** Stops the local cluster and deletes the checkout. */
     @Override
     public void close() throws IOException, InterruptedException {
-        Run ended = bash("\"$ctl\" cluster down --delete-data; rm -r \"B${ue}ro\" office");
-        if (ended.exitCode() != 0) {
-            throw new IllegalStateException(ended.toString());
+        Run cleanup = bash("\"$ctl\" cluster down --delete-data; rm -r \"B${ue}ro\" office");
+        if (cleanup.exitCode() != 0) {
+            throw new IllegalStateException(cleanup.toString());
         }
     }
 

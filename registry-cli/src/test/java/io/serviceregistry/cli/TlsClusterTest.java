@@ -12,24 +12,25 @@ import org.junit.jupiter.api.io.TempDir;
 @LongForm
 class TlsClusterTest {
     @Test
-    void oneOptionIsAllItTakes(@TempDir Path temporary) throws Exception {
+    void secureOptionEnablesTlsAndAccessControl(@TempDir Path temporary) throws Exception {
         try (RegistryctlScript ctl = new RegistryctlScript(temporary)) {
-            Run up = done(ctl, "cluster up --secure -o json --port-offset " + RegistryctlScript.PORT_OFFSET);
+            Run up = runOk(ctl, "cluster up --secure -o json --port-offset " + RegistryctlScript.PORT_OFFSET);
             assertThat(up.json().findValuesAsText("mode")).containsExactly("required", "required", "required");
 
             assertThat(up.json().findValuesAsText("access")).containsOnly("closed");
-            done(ctl, "token create pay --allow register:payments");
-            done(ctl, "register payments --id p1 --ttl none");
+            runOk(ctl, "token create pay --allow register:payments");
+            runOk(ctl, "register payments --id p1 --ttl none");
             String n2 = up.member("n2").get("grpc").asText();
-            assertThat(done(ctl, "watch payments --once --address " + n2).out()).contains("p1");
-            assertThat(done(ctl, "backup save registry.backup").out()).contains("Saved 1 instances");
+            assertThat(runOk(ctl, "watch payments --once --address " + n2).out())
+                    .contains("p1");
+            assertThat(runOk(ctl, "backup save registry.backup").out()).contains("Saved 1 instances");
 
             Run withoutCa = ctl.run("status", n2, "--dir", "elsewhere");
             assertThat(withoutCa.exitCode()).as(withoutCa.toString()).isEqualTo(4);
         }
     }
 
-    private static Run done(RegistryctlScript ctl, String line) throws Exception {
+    private static Run runOk(RegistryctlScript ctl, String line) throws Exception {
         Run run = ctl.run((line + " --timeout 60s").split(" "));
         assertThat(run.exitCode()).as(run.toString()).isZero();
         return run;

@@ -1,10 +1,10 @@
 package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.ClientRuntime;
-import io.serviceregistry.client.internal.call.RegistryCalls;
-import io.serviceregistry.client.internal.model.AccessMapper;
-import io.serviceregistry.client.internal.model.AnswerMapper;
-import io.serviceregistry.client.internal.model.RequestMapper;
+import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.model.ClientAccessMapper;
+import io.serviceregistry.client.internal.model.ClientRequestMapper;
+import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AddMemberResponse;
 import io.serviceregistry.proto.v1.ClearOverrideResponse;
@@ -51,81 +51,84 @@ public final class AsyncRegistryClient {
 
     /** Registers an instance if the condition is met. The caller must renew the lease. */
     public CompletableFuture<GrantedLease> register(InstanceSpec spec, RegisterCondition condition) {
-        return calls().register(RequestMapper.register(spec, condition)).thenApply(AnswerMapper::grantedLease);
+        return calls().register(ClientRequestMapper.register(spec, condition))
+                .thenApply(ClientResponseMapper::grantedLease);
     }
 
     /** Renews up to 10,000 leases, and returns a separate result for each. */
     public CompletableFuture<Renewals> renew(Collection<Long> leaseIds) {
         RenewRequest request =
                 RenewRequest.newBuilder().addAllLeaseIds(leaseIds).build();
-        return calls().renew(request).thenApply(AnswerMapper::renewals);
+        return calls().renew(request).thenApply(ClientResponseMapper::renewals);
     }
 
     /** Updates the status, metadata, health checks or weight of a registered instance. */
     public CompletableFuture<UpdateAnswer> update(InstanceUpdate update) {
-        return calls().update(RequestMapper.update(update)).thenApply(AnswerMapper::update);
+        return calls().update(ClientRequestMapper.update(update)).thenApply(ClientResponseMapper::update);
     }
 
     /** Reports the result of one health check of an instance. A lease id of 0 matches any lease. */
     public CompletableFuture<UpdateAnswer> reportCheck(
             InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
-        return calls().reportCheck(RequestMapper.reportCheck(key, leaseId, name, status, output))
-                .thenApply(answer ->
-                        new UpdateAnswer(AnswerMapper.header(answer.getHeader()), answer.getModifiedRevision()));
+        return calls().reportCheck(ClientRequestMapper.reportCheck(key, leaseId, name, status, output))
+                .thenApply(answer -> new UpdateAnswer(
+                        ClientResponseMapper.header(answer.getHeader()), answer.getModifiedRevision()));
     }
 
     /** Deregisters an instance. A lease id of 0 matches any lease. */
     public CompletableFuture<AnswerHeader> deregister(InstanceKey key, long leaseId) {
-        return calls().deregister(RequestMapper.deregister(key, leaseId))
+        return calls().deregister(ClientRequestMapper.deregister(key, leaseId))
                 .thenApply(DeregisterResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /** Returns the instances of a service that match the query. */
     public CompletableFuture<ServiceInstances> discover(ServiceQuery query) {
-        return calls().discover(RequestMapper.discover(query)).thenApply(AnswerMapper::instances);
+        return calls().discover(ClientRequestMapper.discover(query)).thenApply(ClientResponseMapper::instances);
     }
 
     /** Returns one instance, regardless of its status. */
     public CompletableFuture<InstanceAnswer> getInstance(InstanceKey key, ReadOptions read) {
-        return calls().getInstance(RequestMapper.getInstance(key, read)).thenApply(AnswerMapper::instance);
+        return calls().getInstance(ClientRequestMapper.getInstance(key, read))
+                .thenApply(ClientResponseMapper::instance);
     }
 
     /** Returns one page of the services in a namespace, sorted by name. */
     public CompletableFuture<ServicePage> listServices(ServicesQuery query) {
-        return calls().listServices(RequestMapper.listServices(query)).thenApply(AnswerMapper::services);
+        return calls().listServices(ClientRequestMapper.listServices(query)).thenApply(ClientResponseMapper::services);
     }
 
     /** Returns one page of the namespaces that have at least one instance, sorted by name. */
     public CompletableFuture<NamespacePage> listNamespaces(NamespacesQuery query) {
-        return calls().listNamespaces(RequestMapper.listNamespaces(query)).thenApply(AnswerMapper::namespaces);
+        return calls().listNamespaces(ClientRequestMapper.listNamespaces(query))
+                .thenApply(ClientResponseMapper::namespaces);
     }
 
     /** Returns the status of any reachable registry node. */
     public CompletableFuture<NodeStatus> status() {
-        return calls().status(null).thenApply(AnswerMapper::status);
+        return calls().status(null).thenApply(ClientResponseMapper::status);
     }
 
     /** Returns the status of the registry node at the given "host:port" address. */
     public CompletableFuture<NodeStatus> status(String address) {
-        return calls().status(address).thenApply(AnswerMapper::status);
+        return calls().status(address).thenApply(ClientResponseMapper::status);
     }
 
     /** Returns the members of the registry cluster. */
     public CompletableFuture<Members> listMembers() {
-        return calls().listMembers().thenApply(AnswerMapper::members);
+        return calls().listMembers().thenApply(ClientResponseMapper::members);
     }
 
     /** Sets or replaces the status override of an instance, a service or a zone. */
     public CompletableFuture<AnswerHeader> setOverride(OverrideRequest override) {
-        return calls().setOverride(RequestMapper.setOverride(override))
+        return calls().setOverride(ClientRequestMapper.setOverride(override))
                 .thenApply(SetOverrideResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /** Sets or replaces a status override, and returns the number of registered instances in its scope. */
     public CompletableFuture<OverrideAnswer> overrideStatus(OverrideRequest override) {
-        return calls().setOverride(RequestMapper.setOverride(override)).thenApply(AnswerMapper::override);
+        return calls().setOverride(ClientRequestMapper.setOverride(override)).thenApply(ClientResponseMapper::override);
     }
 
     /** Removes the status override of an instance. */
@@ -135,14 +138,15 @@ public final class AsyncRegistryClient {
 
     /** Removes the status override of an instance, a service or a zone. */
     public CompletableFuture<AnswerHeader> clearOverride(OverrideScope scope) {
-        return calls().clearOverride(RequestMapper.clearOverride(scope))
+        return calls().clearOverride(ClientRequestMapper.clearOverride(scope))
                 .thenApply(ClearOverrideResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /** Returns one page of the active status overrides. */
     public CompletableFuture<OverridePage> listOverrides(OverridesQuery query) {
-        return calls().listOverrides(RequestMapper.listOverrides(query)).thenApply(AnswerMapper::overrides);
+        return calls().listOverrides(ClientRequestMapper.listOverrides(query))
+                .thenApply(ClientResponseMapper::overrides);
     }
 
     /** Ends self-preservation for a service, so that its expired instances no longer count as healthy. */
@@ -150,7 +154,7 @@ public final class AsyncRegistryClient {
         return calls().releaseHold(
                         ReleaseHoldRequest.newBuilder().setNamespace(namespace).setService(service))
                 .thenApply(ReleaseHoldResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /**
@@ -166,7 +170,7 @@ public final class AsyncRegistryClient {
                         .setHttpAddress(member.httpAddress())
                         .build())
                 .thenApply(AddMemberResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /**
@@ -177,7 +181,7 @@ public final class AsyncRegistryClient {
         return calls().removeMember(
                         RemoveMemberRequest.newBuilder().setNodeId(nodeId).build())
                 .thenApply(RemoveMemberResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /** Replaces the lost disk of a member; see {@link RegistryClient#replaceMember}. */
@@ -185,7 +189,7 @@ public final class AsyncRegistryClient {
         return calls().replaceMember(
                         ReplaceMemberRequest.newBuilder().setNodeId(nodeId).build())
                 .thenApply(ReplaceMemberResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /** Transfers Raft leadership to the given node, or to any other node if {@code nodeId} is empty. */
@@ -194,38 +198,39 @@ public final class AsyncRegistryClient {
                 TransferLeadershipRequest.newBuilder().setNodeId(nodeId).build();
         return calls().transferLeadership(request)
                 .thenApply(TransferLeadershipResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /** Returns the authenticated identity of this client and its permissions. */
     public CompletableFuture<Identity> whoAmI() {
-        return calls().whoAmI().thenApply(AccessMapper::identity);
+        return calls().whoAmI().thenApply(ClientAccessMapper::identity);
     }
 
     /** Creates or replaces the grant that defines the permissions of one principal. */
     public CompletableFuture<AnswerHeader> setGrant(GrantRequest grant) {
-        return calls().setGrant(AccessMapper.setGrant(grant))
+        return calls().setGrant(ClientAccessMapper.setGrant(grant))
                 .thenApply(SetGrantResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /** Revokes the grant of a principal. Revoking the grant of a token also invalidates the token. */
     public CompletableFuture<AnswerHeader> revokeGrant(String who) {
         return calls().revokeGrant(RevokeGrantRequest.newBuilder().setWho(who))
                 .thenApply(RevokeGrantResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /** Returns one page of the permission grants. An empty page token requests the first page. */
     public CompletableFuture<GrantPage> listGrants(String pageToken, ReadOptions read) {
-        return calls().listGrants(AccessMapper.listGrants(pageToken, read)).thenApply(AccessMapper::grants);
+        return calls().listGrants(ClientAccessMapper.listGrants(pageToken, read))
+                .thenApply(ClientAccessMapper::grants);
     }
 
     /** Enables or disables the enforcement of access control for the cluster. */
     public CompletableFuture<AnswerHeader> setAccessMode(AccessMode mode) {
-        return calls().setAccessMode(AccessMapper.setAccessMode(mode))
+        return calls().setAccessMode(ClientAccessMapper.setAccessMode(mode))
                 .thenApply(SetAccessModeResponse::getHeader)
-                .thenApply(AnswerMapper::header);
+                .thenApply(ClientResponseMapper::header);
     }
 
     /**
@@ -233,15 +238,15 @@ public final class AsyncRegistryClient {
      * callers.
      */
     public CompletableFuture<MissingRights> listMissingRights(String address) {
-        return calls().listMissingRights(address).thenApply(AccessMapper::missingRights);
+        return calls().listMissingRights(address).thenApply(ClientAccessMapper::missingRights);
     }
 
     /** Returns one page of the change history of a service: who changed its instances, and why. */
     public CompletableFuture<HistoryPage> listHistory(HistoryQuery query) {
-        return calls().listHistory(AccessMapper.listHistory(query)).thenApply(AccessMapper::history);
+        return calls().listHistory(ClientAccessMapper.listHistory(query)).thenApply(ClientAccessMapper::history);
     }
 
-    private RegistryCalls calls() {
+    private RegistryRpcs calls() {
         runtime.requireOpen();
         return runtime.calls();
     }

@@ -24,7 +24,7 @@ public record ErrorDetails(ErrorReason reason, Outcome outcome, boolean retrySaf
     }
 
     /** Returns the error metadata with the given key, or an empty string if the registry sent none. */
-    String particular(String name) {
+    String metadataValue(String name) {
         return metadata.getOrDefault(name, "");
     }
 }

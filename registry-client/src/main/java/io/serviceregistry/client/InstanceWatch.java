@@ -1,6 +1,6 @@
 package io.serviceregistry.client;
 
-import io.serviceregistry.client.internal.watch.KeptWatch;
+import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,10 +14,10 @@ import java.util.concurrent.Executor;
  */
 public final class InstanceWatch implements AutoCloseable {
 
-    private final KeptWatch kept;
+    private final ReconnectingWatch kept;
     private final Executor completions;
 
-    InstanceWatch(KeptWatch kept, Executor completions) {
+    InstanceWatch(ReconnectingWatch kept, Executor completions) {
         this.kept = kept;
         this.completions = completions;
     }
@@ -54,7 +54,7 @@ public final class InstanceWatch implements AutoCloseable {
      * @throws IllegalStateException if this watch is closed
      */
     public WatchedInstances awaitSynced(Duration timeout) {
-        WatchWaiting.awaitFollowing(kept, timeout);
+        WatchSyncAwaiter.awaitSynced(kept, timeout);
         return current();
     }
 

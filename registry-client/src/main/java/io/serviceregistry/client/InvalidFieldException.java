@@ -14,16 +14,16 @@ public final class InvalidFieldException extends RegistryException {
 
     /** Returns the path of the invalid field, such as "instance.endpoints[0].uri", or an empty string if the registry reported none. */
     public String field() {
-        return details().particular("field");
+        return details().metadataValue("field");
     }
 
     /** Returns the rejected value, or an empty string if the registry reported none. */
     public String value() {
-        return details().particular("value");
+        return details().metadataValue("value");
     }
 
     /** Returns the validation rule that the value violates, or an empty string if the registry reported none. */
     public String rule() {
-        return details().particular("rule");
+        return details().metadataValue("rule");
     }
 }

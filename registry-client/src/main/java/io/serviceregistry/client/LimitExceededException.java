@@ -14,11 +14,11 @@ public final class LimitExceededException extends RegistryException {
 
     /** Returns the limit as a decimal string, or an empty string if the registry reported none. */
     public String limit() {
-        return details().particular("limit");
+        return details().metadataValue("limit");
     }
 
     /** Returns the value that would exceed the limit, or an empty string if the registry reported none. */
     public String value() {
-        return details().particular("value");
+        return details().metadataValue("value");
     }
 }

@@ -13,11 +13,11 @@ public final class PermissionDeniedException extends AccessRefusedException {
 
     /** Returns the principal names of the caller, or an empty string if the registry reported none. */
     public String caller() {
-        return details().particular("caller");
+        return details().metadataValue("caller");
     }
 
     /** Returns the missing permission, such as "REGISTER on default/payments", or an empty string if the registry reported none. */
     public String missing() {
-        return details().particular("missing");
+        return details().metadataValue("missing");
     }
 }

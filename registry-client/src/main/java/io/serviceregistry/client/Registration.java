@@ -1,7 +1,7 @@
 package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.ClientRuntime;
-import io.serviceregistry.client.internal.lease.KeptRegistration;
+import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -22,10 +22,10 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Registration implements AutoCloseable {
 
-    private final KeptRegistration kept;
+    private final AutoRenewedRegistration kept;
     private final Duration closeTimeout;
 
-    Registration(KeptRegistration kept, Duration closeTimeout) {
+    Registration(AutoRenewedRegistration kept, Duration closeTimeout) {
         this.kept = kept;
         this.closeTimeout = closeTimeout;
     }
@@ -75,7 +75,7 @@ public final class Registration implements AutoCloseable {
                             timeout.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw CallInterruption.of(false, e);
+            throw InterruptedCalls.toException(false, e);
         }
         return registeredOrThrow(state, " after " + timeout.toMillis() + " ms");
     }
@@ -107,8 +107,8 @@ public final class Registration implements AutoCloseable {
         if (refusal.isPresent()) {
             throw refusal.get();
         }
-        throw Overdue.because(
-                spec().key() + " is not registered" + when, kept.trouble().orElse(null));
+        throw AwaitTimeouts.toException(
+                spec().key() + " is not registered" + when, kept.lastFailure().orElse(null));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.ClientRuntime;
-import io.serviceregistry.client.internal.backup.BackupReader;
+import io.serviceregistry.client.internal.backup.BackupFileVerifier;
 import io.serviceregistry.client.internal.channel.BearerToken;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,7 +92,8 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Registers an instance and keeps it registered like {@link #keepRegistered(InstanceSpec)}, with the given options. */
     public Registration keepRegistered(InstanceSpec spec, RegistrationOptions options) {
-        return new Registration(runtime.keep(spec, options), runtime.config().closeTimeout());
+        return new Registration(
+                runtime.keepRegistered(spec, options), runtime.config().closeTimeout());
     }
 
     /**
@@ -197,7 +198,7 @@ public final class RegistryClient implements AutoCloseable {
      */
     public Stream<Instance> allInstances(ServiceQuery query) {
         return StreamSupport.stream(
-                Spliterators.spliteratorUnknownSize(new InstancePages(query, this::discover), 0), false);
+                Spliterators.spliteratorUnknownSize(new InstanceIterator(query, this::discover), 0), false);
     }
 
     /**
@@ -229,7 +230,7 @@ public final class RegistryClient implements AutoCloseable {
      */
     public Stream<ServiceSummary> allServices(ServicesQuery query) {
         return StreamSupport.stream(
-                Spliterators.spliteratorUnknownSize(new ServicePages(query, this::listServices), 0), false);
+                Spliterators.spliteratorUnknownSize(new ServiceIterator(query, this::listServices), 0), false);
     }
 
     /** Returns one page of the namespaces that have at least one instance, sorted by name. */
@@ -428,7 +429,7 @@ public final class RegistryClient implements AutoCloseable {
      * @param progress receives the number of bytes verified so far, on the calling thread
      */
     public static BackupSummary verifyBackup(Path file, LongConsumer progress) throws IOException {
-        return BackupReader.verify(file, progress);
+        return BackupFileVerifier.verify(file, progress);
     }
 
     /**
@@ -441,12 +442,12 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Adds an observer that is notified of every call that completes from now on. */
     public void addCallObserver(CallObserver observer) {
-        runtime.observe(observer);
+        runtime.addObserver(observer);
     }
 
     /** Removes a call observer. It may still be notified of calls that are completing concurrently. */
     public void removeCallObserver(CallObserver observer) {
-        runtime.forget(observer);
+        runtime.removeObserver(observer);
     }
 
     /**
@@ -465,7 +466,7 @@ public final class RegistryClient implements AutoCloseable {
             throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw CallInterruption.of(write, e);
+            throw InterruptedCalls.toException(write, e);
         }
     }
 
@@ -560,7 +561,7 @@ public final class RegistryClient implements AutoCloseable {
          * @throws IllegalArgumentException if the file does not currently contain a token
          */
         public Builder tokenFile(Path file) {
-            this.token = BearerToken.in(file);
+            this.token = BearerToken.fromFile(file);
             return this;
         }
 

@@ -44,7 +44,7 @@ public record Rule(Set<Verb> verbs, String namespace, String service) {
                 ? List.of()
                 : Stream.of(parts[1].split("/", -1)).map(String::strip).toList();
         if (names.isEmpty() || names.size() > 2 || names.contains("")) {
-            throw wrong(text, "VERB[,VERB]:[NAMESPACE/]SERVICE, such as register,discover:payments");
+            throw invalidRule(text, "VERB[,VERB]:[NAMESPACE/]SERVICE, such as register,discover:payments");
         }
         return new Rule(
                 verbs, names.size() == 1 ? InstanceKey.DEFAULT_NAMESPACE : names.get(0), names.get(names.size() - 1));
@@ -64,10 +64,10 @@ public record Rule(Set<Verb> verbs, String namespace, String service) {
         return Stream.of(Verb.values())
                 .filter(verb -> verb != Verb.UNRECOGNIZED && verb.name().equalsIgnoreCase(word))
                 .findFirst()
-                .orElseThrow(() -> wrong(text, "the verbs discover, register, operate, admin"));
+                .orElseThrow(() -> invalidRule(text, "the verbs discover, register, operate, admin"));
     }
 
-    private static IllegalArgumentException wrong(String text, String expected) {
+    private static IllegalArgumentException invalidRule(String text, String expected) {
         return new IllegalArgumentException("rule: '" + text + "' (expected: " + expected + ')');
     }
 }

@@ -121,7 +121,7 @@ public final class ServiceSnapshot {
                 + all.size() + ", whyNoneHealthy=" + noneHealthy + ']';
     }
 
-    /** Computes the reason for having no healthy instance in the same way as {@code Discovery.whyEmpty} on the server. */
+    /** Computes the reason for having no healthy instance in the same way as {@code DiscoveryOperations.whyEmpty} on the server. */
     private static @Nullable EmptyReason whyNoneHealthy(List<Instance> all, EmptyReason whyNone) {
         if (all.isEmpty()) {
             return whyNone;

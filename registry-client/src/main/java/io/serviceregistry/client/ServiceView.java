@@ -1,7 +1,7 @@
 package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.ClientRuntime;
-import io.serviceregistry.client.internal.view.KeptView;
+import io.serviceregistry.client.internal.view.LiveServiceView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,10 +21,10 @@ import java.util.concurrent.Executor;
  */
 public final class ServiceView implements AutoCloseable {
 
-    private final KeptView kept;
+    private final LiveServiceView kept;
     private final ClientRuntime runtime;
 
-    ServiceView(KeptView kept, ClientRuntime runtime) {
+    ServiceView(LiveServiceView kept, ClientRuntime runtime) {
         this.kept = kept;
         this.runtime = runtime;
     }
@@ -66,7 +66,7 @@ public final class ServiceView implements AutoCloseable {
      * @throws IllegalStateException if this view is closed
      */
     public ServiceSnapshot awaitSynced(Duration timeout) {
-        WatchWaiting.awaitFollowing(kept.watch(), timeout);
+        WatchSyncAwaiter.awaitSynced(kept.watch(), timeout);
         return current();
     }
 
@@ -84,7 +84,7 @@ public final class ServiceView implements AutoCloseable {
      * without gaps. All listeners of a client share one thread, so a listener that blocks delays the others, but not the views.
      */
     public void addListener(ViewListener listener) {
-        kept.listen(listener, null);
+        kept.addListener(listener, null);
     }
 
     /**
@@ -92,17 +92,17 @@ public final class ServiceView implements AutoCloseable {
      * only if the executor runs its tasks that way.
      */
     public void addListener(ViewListener listener, Executor executor) {
-        kept.listen(listener, executor);
+        kept.addListener(listener, executor);
     }
 
     /** Removes a listener. It may still receive notifications that are already queued. */
     public void removeListener(ViewListener listener) {
-        kept.forget(listener);
+        kept.removeListener(listener);
     }
 
     /** Stops updating this view. The last snapshot remains readable. Has no effect if the view is already closed. */
     @Override
     public void close() {
-        var unused = runtime.end(kept);
+        var unused = runtime.closeView(kept);
     }
 }

@@ -26,7 +26,7 @@ class ArchitectureTest {
     private static final String INTERNAL = "io.serviceregistry.client.internal";
 
     @ArchTest
-    static final ArchRule clientSeesThePublicSchemaOnly = noClasses()
+    static final ArchRule clientUsesOnlyThePublicSchema = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.serviceregistry.proto.log..", "io.serviceregistry.proto.peer..")
@@ -34,14 +34,14 @@ class ArchitectureTest {
             .because("the peer protocol and the log format may change with every release");
 
     @ArchTest
-    static final ArchRule clientDoesNotKnowTheNode = noClasses()
+    static final ArchRule clientDoesNotDependOnTheNode = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.serviceregistry.node..", "io.serviceregistry.cli..")
             .allowEmptyShould(true);
 
     @ArchTest
-    static final ArchRule balancingKnowsNoWire = classes()
+    static final ArchRule balancingIsTransportIndependent = classes()
             .that()
             .resideInAPackage("io.serviceregistry.client.balance")
             .should()
@@ -83,7 +83,7 @@ class ArchitectureTest {
             .allowEmptyShould(true);
 
     @ArchTest
-    static final ArchRule grpcIsSeenOnlyByWhoAsksForIt = noClasses()
+    static final ArchRule onlyInternalAndGrpcPackagesUseGrpc = noClasses()
             .that()
             .resideOutsideOfPackages(INTERNAL + "..", "io.serviceregistry.client.grpc..")
             .should()
@@ -92,7 +92,7 @@ class ArchitectureTest {
             .because("applications should not compile against the client's transport");
 
     @ArchTest
-    static final ArchRule micrometerIsSeenOnlyByMetrics = noClasses()
+    static final ArchRule onlyMetricsUseMicrometer = noClasses()
             .that()
             .resideOutsideOfPackage("io.serviceregistry.client.metrics")
             .should()
@@ -101,7 +101,7 @@ class ArchitectureTest {
             .because("an application without Micrometer loads no class of it");
 
     @ArchTest
-    static final ArchRule metricsKnowThePublicTypesOnly = classes()
+    static final ArchRule metricsUseOnlyPublicTypes = classes()
             .that()
             .resideInAPackage("io.serviceregistry.client.metrics")
             .should()
@@ -115,7 +115,7 @@ class ArchitectureTest {
             .because("bindings for other metrics libraries must be possible with the public API");
 
     @ArchTest
-    static final ArchRule namesSayWhat = noClasses()
+    static final ArchRule noVagueClassSuffixes = noClasses()
             .should()
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
             .allowEmptyShould(true)

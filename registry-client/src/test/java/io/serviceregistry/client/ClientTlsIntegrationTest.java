@@ -1,6 +1,6 @@
 package io.serviceregistry.client;
 
-import static io.serviceregistry.client.testkit.Patience.await;
+import static io.serviceregistry.client.testkit.LongAwait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,8 +16,8 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.pkitesting.X509Bundle;
 import io.serviceregistry.client.testkit.ScriptedNode;
-import io.serviceregistry.client.testkit.ServerTls;
-import io.serviceregistry.node.testkit.Authority;
+import io.serviceregistry.client.testkit.TestServerTls;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
@@ -43,16 +43,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the client against nodes with matching and mismatching TLS settings, over real sockets. */
 @Timeout(180)
 class ClientTlsIntegrationTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final ServiceQuery PAYMENTS = ServiceQuery.of("payments");
 
     private final List<AutoCloseable> open = new ArrayList<>();
-    private Authority ca;
+    private TestCertificateAuthority ca;
     private Path roots;
 
     @BeforeEach
     void trustOneCa(@TempDir Path folder) throws Exception {
-        ca = new Authority();
+        ca = new TestCertificateAuthority();
         roots = Files.writeString(folder.resolve("ca.pem"), ca.root().getCertificatePEM());
     }
 
@@ -64,15 +64,15 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void aCertificateOfAnotherCaIsRefusedBeforeAnythingIsSent() throws Exception {
-        ScriptedNode node = node(new Authority().node("c", "n1"));
-        assertRefused(client(node), "is not trusted by the roots of " + roots);
+    void rejectsACertificateOfAnotherCaBeforeSending() throws Exception {
+        ScriptedNode node = node(new TestCertificateAuthority().node("c", "n1"));
+        assertRejected(client(node), "is not trusted by the roots of " + roots);
         assertThat(node.received(Object.class)).isEmpty();
     }
 
     @Test
-    void theRootsOfTheJvmDoNotKnowAPrivateCa() throws Exception {
-        assertRefused(
+    void jvmRootsDoNotTrustAPrivateCa() throws Exception {
+        assertRejected(
                 opened(builder(node(ca.node("c", "n1")))
                         .tls(ClientTls.trustingJvmRoots())
                         .build()),
@@ -80,11 +80,11 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void anExpiredCertificateIsRefusedWithItsDate() throws Exception {
-        X509Bundle old = ca.issue(Authority.request()
+    void rejectsAnExpiredCertificateWithItsDate() throws Exception {
+        X509Bundle old = ca.issue(TestCertificateAuthority.request()
                 .notBefore(Instant.parse("2020-01-01T00:00:00Z"))
                 .notAfter(Instant.parse("2020-04-01T00:00:00Z")));
-        assertRefused(client(node(old)), "expired at 2020-04-01T00:00:00Z");
+        assertRejected(client(node(old)), "expired at 2020-04-01T00:00:00Z");
     }
 
     @Test
@@ -97,7 +97,7 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void aClientWithoutTlsIsToldWhatTheNodeMayRequire() throws Exception {
+    void plaintextClientErrorSuggestsTls() throws Exception {
         ScriptedNode node = node(ca.node("c", "n1"));
         RegistryClient plain = opened(builder(node).build());
         await().untilAsserted(() ->
@@ -105,17 +105,17 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void oneWrongCertificateDoesNotKeepAClientFromTheOthers() throws Exception {
+    void failsOverFromANodeWithAnUntrustedCertificate() throws Exception {
         ScriptedNode good = node(ca.node("c", "n1"));
-        assertThat(client(node(new Authority().node("c", "n2")), good)
+        assertThat(client(node(new TestCertificateAuthority().node("c", "n2")), good)
                         .discover(PAYMENTS)
                         .instances())
                 .isEmpty();
     }
 
     @Test
-    void aNewRootCountsWithoutARestart() throws Exception {
-        Authority next = new Authority();
+    void reloadsRootCertificates() throws Exception {
+        TestCertificateAuthority next = new TestCertificateAuthority();
         RegistryClient client = client(node(next.node("c", "n1")));
         Files.writeString(roots, next.root().getCertificatePEM(), StandardOpenOption.APPEND);
         await().ignoreException(UnavailableException.class)
@@ -124,8 +124,8 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void aNewCertificateOfTheClientCountsWithoutARestart() throws Exception {
-        SslContext tls = ServerTls.askingClients(ca.node("c", "n1"), ca.root(), ClientAuth.REQUIRE);
+    void reloadsTheClientCertificate() throws Exception {
+        SslContext tls = TestServerTls.withClientAuth(ca.node("c", "n1"), ca.root(), ClientAuth.REQUIRE);
         AtomicInteger connections = new AtomicInteger();
         ServerTransportFilter counting = new ServerTransportFilter() {
             @Override
@@ -136,18 +136,18 @@ class ClientTlsIntegrationTest {
         };
         ScriptedNode node = opened(
                 new ScriptedNode("n1", settings -> settings.sslContext(tls).addTransportFilter(counting)));
-        Path own = ownFile("own.pem", new Authority());
+        Path own = writeClientCertificate("own.pem", new TestCertificateAuthority());
         RegistryClient client = opened(builder(node)
                 .tls(ClientTls.trusting(roots).withCertificate(own, own))
                 .build());
         assertThatThrownBy(() -> client.status(node.address())).isInstanceOf(UnavailableException.class);
 
-        ownFile("own.pem", ca);
+        writeClientCertificate("own.pem", ca);
 
         assertThat(client.discover(PAYMENTS).instances()).isEmpty();
 
         int before = connections.get();
-        ownFile("own.pem", ca);
+        writeClientCertificate("own.pem", ca);
         await().untilAsserted(() -> {
             client.discover(PAYMENTS);
             assertThat(connections).hasValueGreaterThan(before);
@@ -155,12 +155,12 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void aCertificateWhoseIssuerTheNodeDoesNotKnowIsNotLeftOutSilently() throws Exception {
-        SslContext tls = ServerTls.askingClients(ca.node("c", "n1"), ca.root(), ClientAuth.OPTIONAL);
+    void reportsAClientCertificateWithAnUntrustedIssuer() throws Exception {
+        SslContext tls = TestServerTls.withClientAuth(ca.node("c", "n1"), ca.root(), ClientAuth.OPTIONAL);
         ScriptedNode node = opened(new ScriptedNode("n1", settings -> settings.sslContext(tls)));
-        Path own = ownFile("own.pem", new Authority().below());
+        Path own = writeClientCertificate("own.pem", new TestCertificateAuthority().intermediate());
 
-        assertRefused(
+        assertRejected(
                 opened(builder(node)
                         .tls(ClientTls.trusting(roots).withCertificate(own, own))
                         .build()),
@@ -168,20 +168,21 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void theKeyOfAnotherCertificateIsRefusedAtOnce() throws Exception {
-        ClientTls tls = ClientTls.trusting(roots).withCertificate(ownFile("a.pem", ca), ownFile("b.pem", ca));
+    void rejectsAMismatchedKeyAtBuildTime() throws Exception {
+        ClientTls tls = ClientTls.trusting(roots)
+                .withCertificate(writeClientCertificate("a.pem", ca), writeClientCertificate("b.pem", ca));
 
         assertThatThrownBy(builder().addresses("localhost:1").tls(tls)::build)
                 .hasMessageContaining("b.pem is damaged, or does not match the certificate");
     }
 
     @Test
-    void watchesAndRegistrationsOutliveAgedConnections() throws Exception {
+    void watchesAndRegistrationsSurviveMaxConnectionAge() throws Exception {
         ScriptedNode node = agingNode(server -> server.maxConnectionAgeGrace(100, TimeUnit.MILLISECONDS));
         RegistryClient client = client(node);
         Registration registration = client.keepRegistered(InstanceSpec.of("payments", "p1", "http://10.0.0.7:8080")
                 .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(1))));
-        long lease = registration.awaitRegistered(PATIENCE).leaseId();
+        long lease = registration.awaitRegistered(TIMEOUT).leaseId();
         InstanceWatch watch = client.watch(WatchQuery.of("payments"), new WatchListener() {});
 
         await().untilAsserted(() -> {
@@ -189,11 +190,11 @@ class ClientTlsIntegrationTest {
             assertThat(watch.state()).isInstanceOf(WatchState.Following.class);
             assertThat(node.keepAliveStreams()).isGreaterThan(1);
         });
-        assertThat(registration.awaitRegistered(PATIENCE).leaseId()).isEqualTo(lease);
+        assertThat(registration.awaitRegistered(TIMEOUT).leaseId()).isEqualTo(lease);
     }
 
     @Test
-    void renewalsLeaveAnAgedConnectionBeforeItIsCut() throws Exception {
+    void renewalsMoveOffAnAgedConnectionBeforeItCloses() throws Exception {
         ScriptedNode node = agingNode(server -> server.maxConnectionAgeGrace(1, TimeUnit.HOURS));
 
         client(node)
@@ -204,7 +205,7 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void renewalsStayOnAnAgedConnectionWhileTheNextIsRefused() throws Exception {
+    void renewalsStayOnAnAgedConnectionWhileNewStreamsAreRejected() throws Exception {
         FullAfterOneStream full = new FullAfterOneStream();
         ScriptedNode node = agingNode(server -> server.intercept(full).maxConnectionAgeGrace(1, TimeUnit.HOURS));
         client(node)
@@ -233,38 +234,39 @@ class ClientTlsIntegrationTest {
     }
 
     @Test
-    void statusTellsOfTlsWhateverTheReleaseOfTheNode() throws Exception {
+    void statusReportsTlsForOlderAndNewerNodes() throws Exception {
         ScriptedNode node = node(ca.node("c", "n1"));
         RegistryClient client = client(node);
         assertThat(client.status(node.address()).tls()).isEqualTo(TlsStatus.OFF);
 
-        StatusResponse.Builder later = ((StatusResponse) node.obey(StatusRequest.getDefaultInstance())).toBuilder();
+        StatusResponse.Builder later =
+                ((StatusResponse) node.defaultResponse(StatusRequest.getDefaultInstance())).toBuilder();
         later.getTlsBuilder().setModeValue(99).setCertificateExpiresAtMillis(7).setPlaintextBeyondLoopback(true);
         StatusResponse answer = later.build();
-        node.script(request -> request instanceof StatusRequest ? answer : node.obey(request));
+        node.script(request -> request instanceof StatusRequest ? answer : node.defaultResponse(request));
         assertThat(client.status(node.address()).tls())
                 .isEqualTo(new TlsStatus(TlsMode.UNRECOGNIZED, Instant.ofEpochMilli(7), true));
     }
 
-    private Path ownFile(String name, Authority issuer) throws Exception {
-        X509Bundle own = issuer.issue(Authority.request("spiffe://c/workload/payments"));
+    private Path writeClientCertificate(String name, TestCertificateAuthority issuer) throws Exception {
+        X509Bundle own = issuer.issue(TestCertificateAuthority.request("spiffe://c/workload/payments"));
         return Files.writeString(roots.resolveSibling(name), own.getCertificatePEM() + own.getPrivateKeyPEM());
     }
 
-    private static void assertRefused(RegistryClient client, String words) {
+    private static void assertRejected(RegistryClient client, String words) {
         assertThatThrownBy(() -> client.discover(PAYMENTS))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageContaining(words);
     }
 
     private ScriptedNode node(X509Bundle certificate) throws SSLException {
-        SslContext tls = ServerTls.of(certificate);
+        SslContext tls = TestServerTls.of(certificate);
         return opened(new ScriptedNode("n1", server -> server.sslContext(tls)));
     }
 
     /** Starts a TLS node that retires each connection after one second. */
     private ScriptedNode agingNode(UnaryOperator<NettyServerBuilder> settings) throws Exception {
-        SslContext tls = ServerTls.of(ca.node("c", "n1"));
+        SslContext tls = TestServerTls.of(ca.node("c", "n1"));
         return opened(new ScriptedNode(
                 "n1", server -> settings.apply(server.sslContext(tls).maxConnectionAge(1, TimeUnit.SECONDS))));
     }
@@ -278,7 +280,7 @@ class ClientTlsIntegrationTest {
         return RegistryClient.builder()
                 .addresses(Stream.of(nodes).map(ScriptedNode::address).toList())
                 .callDeadline(Duration.ofMinutes(4))
-                .attemptTimeout(PATIENCE);
+                .attemptTimeout(TIMEOUT);
     }
 
     private <T extends AutoCloseable> T opened(T closeable) {

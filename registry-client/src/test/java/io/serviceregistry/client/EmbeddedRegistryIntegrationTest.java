@@ -39,7 +39,7 @@ class EmbeddedRegistryIntegrationTest {
     }
 
     @Test
-    void whatIsWaitedForCanBeHadAsAFuture() throws Exception {
+    void registrationAndSyncAreAvailableAsFutures() throws Exception {
         try (EmbeddedRegistry registry = EmbeddedRegistry.start();
                 RegistryClient client = client(registry)) {
             Registration registration = client.keepRegistered(SPEC);
@@ -63,7 +63,7 @@ class EmbeddedRegistryIntegrationTest {
     }
 
     @Test
-    void findsInItsDirectoryWhatAnEarlierOneLeft() {
+    void restoresStateFromItsDirectory() {
         long lease;
         try (EmbeddedRegistry registry = EmbeddedRegistry.start(directory);
                 RegistryClient client = client(registry)) {
@@ -76,7 +76,7 @@ class EmbeddedRegistryIntegrationTest {
     }
 
     @Test
-    void twoDoNotMeetInOneDirectory() {
+    void rejectsADirectoryThatIsInUse() {
         try (EmbeddedRegistry first = EmbeddedRegistry.start(directory)) {
             assertThat(first.fault()).isEmpty();
             assertThatThrownBy(() -> EmbeddedRegistry.start(directory))
@@ -86,7 +86,7 @@ class EmbeddedRegistryIntegrationTest {
     }
 
     @Test
-    void tellsItsWatchesThatItStops() {
+    void notifiesWatchesOnShutdown() {
         Queue<ErrorReason> ends = new ConcurrentLinkedQueue<>();
         WatchListener listener = new WatchListener() {
             @Override
@@ -122,13 +122,13 @@ class EmbeddedRegistryIntegrationTest {
         String port = registry.address().replaceAll(".*:", "");
         try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
             return all.filter(path -> path.getFileName().toString().startsWith("embedded-registry-"))
-                    .filter(path -> saysWhereItIs(path, port))
+                    .filter(path -> listsPort(path, port))
                     .findFirst()
                     .orElseThrow();
         }
     }
 
-    private static boolean saysWhereItIs(Path directory, String port) {
+    private static boolean listsPort(Path directory, String port) {
         try {
             return Files.readString(directory.resolve("addresses.properties")).contains("\\:" + port + "\n");
         } catch (IOException e) {

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.Context;
 import io.grpc.Status;
-import io.serviceregistry.client.testkit.BesideOthers;
+import io.serviceregistry.client.testkit.RunsConcurrently;
 import io.serviceregistry.client.testkit.ScriptedNode;
-import io.serviceregistry.client.testkit.Wire;
+import io.serviceregistry.client.testkit.TestResponses;
 import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 class RegistryClientIntegrationTest {
 
     /** A generous timeout for heavily loaded machines. No test needs more than a few seconds on its own. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final List<AutoCloseable> open = new ArrayList<>();
     private final List<ScriptedNode> nodes = new ArrayList<>();
@@ -50,7 +50,7 @@ class RegistryClientIntegrationTest {
 
     @AfterEach
     void closeAll() throws Exception {
-        nodes.forEach(node -> node.script(node::obey)); // so that closing clients get responses
+        nodes.forEach(node -> node.script(node::defaultResponse)); // so that closing clients get responses
         for (int i = open.size() - 1; i >= 0; i--) {
             open.get(i).close();
         }
@@ -60,10 +60,10 @@ class RegistryClientIntegrationTest {
     class Calls {
 
         @Test
-        void writesGoToTheLeaderThatAFollowerNames() {
+        void writesGoToTheLeaderThatAFollowerReports() {
             ScriptedNode leader = node("n1");
             ScriptedNode follower = node("n2");
-            follower.header(Wire.follower("n2", "n1", leader.address(), 10));
+            follower.header(TestResponses.follower("n2", "n1", leader.address(), 10));
             RegistryClient client = client(follower.address());
             client.discover(ServiceQuery.of("payments"));
             client.register(spec);
@@ -73,10 +73,10 @@ class RegistryClientIntegrationTest {
         }
 
         @Test
-        void aDeadLeaderIsReplacedByWhateverNodeAnswers() {
+        void writesFailOverFromADeadLeader() {
             ScriptedNode leader = node("n1");
             ScriptedNode follower = node("n2");
-            follower.header(Wire.follower("n2", "n1", leader.address(), 10));
+            follower.header(TestResponses.follower("n2", "n1", leader.address(), 10));
             RegistryClient client = client(follower.address());
             client.register(spec);
             leader.stop();
@@ -85,36 +85,36 @@ class RegistryClientIntegrationTest {
         }
 
         @Test
-        @BesideOthers
-        void aHangingNodeLeavesTimeForAnother() {
+        @RunsConcurrently
+        void failsOverFromAHungNodeWithinTheDeadline() {
             ScriptedNode one = node("n1");
             ScriptedNode other = node("n2");
             one.hang();
             other.hang();
-            RegistryClient client = impatientClient(one.address(), other.address());
-            CompletableFuture<ServiceInstances> answer = client.async().discover(ServiceQuery.of("payments"));
-            await().atMost(PATIENCE)
+            RegistryClient client = failoverClient(one.address(), other.address());
+            CompletableFuture<ServiceInstances> response = client.async().discover(ServiceQuery.of("payments"));
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(received(DiscoverRequest.class, one, other))
                             .hasSizeGreaterThan(1));
-            other.script(other::obey);
-            assertThat(answer).succeedsWithin(PATIENCE);
+            other.script(other::defaultResponse);
+            assertThat(response).succeedsWithin(TIMEOUT);
         }
 
         @Test
-        @BesideOthers
-        void everyAttemptCarriesTheSameIdEvenWhenTheAnswerIsLost() {
+        @RunsConcurrently
+        void retriesKeepTheRequestIdAfterALostResponse() {
             ScriptedNode one = node("n1");
             ScriptedNode other = node("n2");
-            RegistryClient client = impatientClient(one.address(), other.address());
+            RegistryClient client = failoverClient(one.address(), other.address());
             client.status();
-            one.script(request -> ScriptedNode.SILENCE);
-            other.script(request -> Wire.notApplied(Status.Code.UNAVAILABLE, "NO_LEADER"));
-            CompletableFuture<GrantedLease> answer = client.async().register(spec);
-            await().atMost(PATIENCE)
+            one.script(request -> ScriptedNode.NO_RESPONSE);
+            other.script(request -> TestResponses.notApplied(Status.Code.UNAVAILABLE, "NO_LEADER"));
+            CompletableFuture<GrantedLease> response = client.async().register(spec);
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(received(RegisterRequest.class, one, other))
                             .hasSizeGreaterThan(3));
-            other.script(other::obey);
-            assertThat(answer).succeedsWithin(PATIENCE);
+            other.script(other::defaultResponse);
+            assertThat(response).succeedsWithin(TIMEOUT);
             List<RegisterRequest> sent = received(RegisterRequest.class, one, other);
             assertThat(sent).containsOnly(sent.get(0));
             assertThat(sent.get(0).getRequestId().getClientId()).isEqualTo(client.clientId());
@@ -133,20 +133,20 @@ class RegistryClientIntegrationTest {
         }
 
         @Test
-        void anErrorArrivesAsItsType() {
+        void errorsMapToTypedExceptions() {
             ScriptedNode node = node("n1");
             node.script(request -> request instanceof RegisterRequest
-                    ? Wire.notApplied(Status.Code.ALREADY_EXISTS, "INSTANCE_EXISTS")
-                    : node.obey(request));
+                    ? TestResponses.notApplied(Status.Code.ALREADY_EXISTS, "INSTANCE_EXISTS")
+                    : node.defaultResponse(request));
             RegistryClient client = client(node.address());
             assertThatThrownBy(() -> client.register(spec, RegisterCondition.ifAbsent()))
                     .isInstanceOf(InstanceExistsException.class);
         }
 
         @Test
-        void whenNobodyListensNothingWasApplied() {
-            String nobody = "localhost:" + FreePorts.find(1).get(0);
-            RegistryClient client = clientWithin(Duration.ofMillis(200), nobody);
+        void refusedConnectionMeansNotApplied() {
+            String unusedAddress = "localhost:" + FreePorts.find(1).get(0);
+            RegistryClient client = clientWithin(Duration.ofMillis(200), unusedAddress);
             assertThatThrownBy(() -> client.register(spec))
                     .isInstanceOfSatisfying(UnavailableException.class, error -> {
                         assertThat(error.outcome()).isEqualTo(Outcome.NOT_APPLIED);
@@ -154,16 +154,17 @@ class RegistryClientIntegrationTest {
                     });
             // A call to a specific node has a fixed number of attempts, so the deadline cannot cut off the last one and
             // hide its error.
-            assertThatThrownBy(() -> client(nobody).status(nobody))
+            assertThatThrownBy(() -> client(unusedAddress).status(unusedAddress))
                     .isInstanceOf(UnavailableException.class)
                     .hasMessageEndingWith(": Connection refused: nothing is listening at this address");
         }
 
         @Test
-        @BesideOthers
-        void whenTheAnswerNeverComesTheWriteIsIndeterminate() {
+        @RunsConcurrently
+        void writeWithoutAResponseIsIndeterminate() {
             ScriptedNode node = node("n1");
-            node.script(request -> request instanceof RegisterRequest ? ScriptedNode.SILENCE : node.obey(request));
+            node.script(request ->
+                    request instanceof RegisterRequest ? ScriptedNode.NO_RESPONSE : node.defaultResponse(request));
             RegistryClient client = connected(clientWithin(Duration.ofSeconds(3), node.address()));
             assertThatThrownBy(() -> client.register(spec))
                     .isInstanceOf(IndeterminateException.class)
@@ -173,36 +174,37 @@ class RegistryClientIntegrationTest {
         @Test
         void whenTheConnectionBreaksTheWriteIsIndeterminate() {
             ScriptedNode node = node("n1");
-            node.script(request -> request instanceof RegisterRequest ? ScriptedNode.SILENCE : node.obey(request));
-            CompletableFuture<GrantedLease> answer =
+            node.script(request ->
+                    request instanceof RegisterRequest ? ScriptedNode.NO_RESPONSE : node.defaultResponse(request));
+            CompletableFuture<GrantedLease> response =
                     client(node.address()).async().register(spec);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(node.received(RegisterRequest.class)).isNotEmpty());
             node.stop();
             // This error fails the call before its deadline, but leaves the outcome of the earlier attempt unknown.
             node.script(request -> Status.PERMISSION_DENIED.asRuntimeException());
             node.restart();
-            assertThat(answer)
-                    .failsWithin(PATIENCE)
+            assertThat(response)
+                    .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(IndeterminateException.class);
         }
 
         @Test
-        void aCallFindsANodeThatWasDownWhenItIsBack() {
+        void callSucceedsOnceTheNodeRestarts() {
             ScriptedNode node = node("n1");
             node.stop();
             RegistryClient client = client(node.address());
-            CompletableFuture<ServiceInstances> answer = client.async().discover(ServiceQuery.of("payments"));
-            await().atMost(PATIENCE)
+            CompletableFuture<ServiceInstances> response = client.async().discover(ServiceQuery.of("payments"));
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(retries(client, "Discover")).isPositive());
             node.restart();
-            assertThat(answer).succeedsWithin(PATIENCE);
+            assertThat(response).succeedsWithin(TIMEOUT);
         }
 
         @Test
-        void callsDoNotEndWithTheOneThatIsBeingServed() {
+        void callsIgnoreTheCallersGrpcContext() {
             RegistryClient client = client(node("n1").address());
             Context.CancellableContext left = Context.current().withCancellation();
             left.cancel(null);
@@ -220,18 +222,18 @@ class RegistryClientIntegrationTest {
         }
 
         @Test
-        void aNodeThatCannotBeFoundIsDoneWithout() {
+        void skipsUnresolvableAddresses() {
             ScriptedNode good = node("n1");
             RegistryClient client =
-                    impatientClient("registry_n1:1", "registry_n2:1", "[::1%nowhere]:1", "n3:99999", good.address());
+                    failoverClient("registry_n1:1", "registry_n2:1", "[::1%nowhere]:1", "n3:99999", good.address());
             Registration registration = client.keepRegistered(spec);
-            assertThat(registration.awaitRegistered(PATIENCE).leaseId()).isPositive();
+            assertThat(registration.awaitRegistered(TIMEOUT).leaseId()).isPositive();
         }
 
         @Test
-        void anEmptyAnswerSaysWhy() {
+        void emptyResultHasAReason() {
             ScriptedNode node = node("n1");
-            node.script(request -> ((DiscoverResponse) node.obey(request))
+            node.script(request -> ((DiscoverResponse) node.defaultResponse(request))
                     .toBuilder()
                             .setEmptyReason(io.serviceregistry.proto.v1.EmptyReason.EMPTY_REASON_ALL_LAPSED)
                             .build());
@@ -244,7 +246,8 @@ class RegistryClientIntegrationTest {
         @Test
         void allServicesComeFromAllPages() {
             ScriptedNode node = node("n1");
-            node.script(request -> page((ListServicesRequest) request, (ListServicesResponse) node.obey(request)));
+            node.script(request ->
+                    page((ListServicesRequest) request, (ListServicesResponse) node.defaultResponse(request)));
             try (Stream<ServiceSummary> services = client(node.address())
                     .allServices(ServicesQuery.of("default").withPageSize(2))) {
                 assertThat(services).extracting(ServiceSummary::service).containsExactly("a", "b", "c", "d", "e");
@@ -255,7 +258,8 @@ class RegistryClientIntegrationTest {
         void allInstancesComeFromAllPages() {
             ScriptedNode node = node("n1");
             List<String> all = List.of("i-1", "i-2", "i-3");
-            node.script(request -> page((DiscoverRequest) request, (DiscoverResponse) node.obey(request), all));
+            node.script(
+                    request -> page((DiscoverRequest) request, (DiscoverResponse) node.defaultResponse(request), all));
             RegistryClient client = client(node.address());
             try (Stream<Instance> instances =
                     client.allInstances(ServiceQuery.of("payments").withLimit(2))) {
@@ -302,11 +306,11 @@ class RegistryClientIntegrationTest {
     class Registrations {
 
         @Test
-        void whoWaitsForOneInVainHearsWhy() {
+        void awaitTimeoutReportsTheLastFailure() {
             ScriptedNode node = node("n1");
-            node.script(request -> Wire.notApplied(Status.Code.UNAVAILABLE, "NO_LEADER"));
+            node.script(request -> TestResponses.notApplied(Status.Code.UNAVAILABLE, "NO_LEADER"));
             Registration registration = client(node.address()).keepRegistered(spec);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThatThrownBy(() -> registration.awaitRegistered(Duration.ofMillis(100)))
                             .isInstanceOfSatisfying(UnavailableException.class, error -> {
                                 assertThat(error.reason()).isEqualTo(ErrorReason.NO_LEADER);
@@ -320,9 +324,9 @@ class RegistryClientIntegrationTest {
         void staysRegisteredAndDeregistersOnClose() {
             ScriptedNode node = node("n1");
             Registration registration = client(node.address()).keepRegistered(spec);
-            RegistrationState.Registered registered = registration.awaitRegistered(PATIENCE);
+            RegistrationState.Registered registered = registration.awaitRegistered(TIMEOUT);
             assertThat(registered.revision()).isEqualTo(10);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(registration.counters().renewals()).isGreaterThan(3));
             registration.close();
@@ -333,7 +337,7 @@ class RegistryClientIntegrationTest {
         }
 
         @Test
-        @BesideOthers
+        @RunsConcurrently
         void allRegistrationsShareOneStreamAndItsMessages() {
             ScriptedNode node = node("n1");
             RegistryClient client = client(node.address());
@@ -341,9 +345,9 @@ class RegistryClientIntegrationTest {
                     .mapToObj(i -> client.keepRegistered(InstanceSpec.of("payments", "i-" + i, "http://10.0.0.7:80")
                             .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(3)))))
                     .toList();
-            registrations.forEach(registration -> registration.awaitRegistered(PATIENCE));
-            // The exact number of batched messages depends on when renewals are due; LeaseKeeperTest checks it.
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            registrations.forEach(registration -> registration.awaitRegistered(TIMEOUT));
+            // The exact number of batched messages depends on when renewals are due; LeaseRenewerTest checks it.
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(registrations)
                         .allMatch(registration -> registration.counters().renewals() > 0);
                 assertThat(node.received(KeepAliveRequest.class)).anyMatch(message -> message.getLeaseIdsCount() > 1);
@@ -352,60 +356,60 @@ class RegistryClientIntegrationTest {
         }
 
         @Test
-        @BesideOthers
+        @RunsConcurrently
         void renewalsMoveToAnotherNodeWhenOneHangs() {
             ScriptedNode one = node("n1");
             ScriptedNode other = node("n2");
             Registration registration = client(one.address(), other.address()).keepRegistered(spec);
-            registration.awaitRegistered(PATIENCE);
-            await().atMost(PATIENCE)
+            registration.awaitRegistered(TIMEOUT);
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(registration.counters().renewals()).isPositive());
             ScriptedNode inUse = one.received(KeepAliveRequest.class).isEmpty() ? other : one;
             inUse.hang();
             long before = registration.counters().renewals();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(registration.counters().renewals()).isGreaterThan(before + 3));
             awaitStateRegistered(registration);
         }
 
         @Test
-        void outlivesAnOutageOfAllNodes() {
+        void survivesAnOutageOfAllNodes() {
             ScriptedNode one = node("n1");
             ScriptedNode other = node("n2");
             Registration registration = client(one.address(), other.address()).keepRegistered(spec);
-            registration.awaitRegistered(PATIENCE);
+            registration.awaitRegistered(TIMEOUT);
             one.stop();
             other.stop();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(registration.state()).isInstanceOf(RegistrationState.Unreachable.class));
             long before = registration.counters().renewals();
             other.restart();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(registration.counters().renewals()).isGreaterThan(before));
             awaitStateRegistered(registration);
         }
 
         @Test
-        @BesideOthers
-        void staysWithItsAddressesWhenItIsNotToLearnMembers() {
-            ScriptedNode told = node("n1");
+        @RunsConcurrently
+        void usesOnlySeedAddressesWithoutMemberDiscovery() {
+            ScriptedNode seed = node("n1");
             ScriptedNode other = node("n2");
-            told.members(told, other);
+            seed.members(seed, other);
             RegistryClient client = RegistryClient.builder()
-                    .addresses(told.address())
+                    .addresses(seed.address())
                     .callDeadline(Duration.ofSeconds(3)) // the last call runs until its deadline
                     .learnMembers(false)
                     .build();
             open.add(client);
             connected(client);
-            told.stop();
+            seed.stop();
             assertThatThrownBy(() -> client.discover(ServiceQuery.of("payments")))
                     .isInstanceOf(RegistryException.class);
-            assertThat(told.received(ListMembersRequest.class)).isEmpty();
+            assertThat(seed.received(ListMembersRequest.class)).isEmpty();
             assertThat(other.received(Object.class)).isEmpty();
         }
 
@@ -416,7 +420,7 @@ class RegistryClientIntegrationTest {
             List<Registration> registrations = IntStream.range(0, 20)
                     .mapToObj(i -> client.keepRegistered(InstanceSpec.of("payments", "i-" + i, "http://10.0.0.7:80")))
                     .toList();
-            registrations.forEach(registration -> registration.awaitRegistered(PATIENCE));
+            registrations.forEach(registration -> registration.awaitRegistered(TIMEOUT));
             client.close();
             client.close();
             assertThat(node.received(DeregisterRequest.class)).hasSize(20);
@@ -428,12 +432,12 @@ class RegistryClientIntegrationTest {
         }
 
         @Test
-        @BesideOthers
-        void closingEndsInTimeWhenAllNodesHang() {
+        @RunsConcurrently
+        void closeReturnsInTimeWhenAllNodesHang() {
             ScriptedNode node = node("n1");
             RegistryClient client =
                     built(within(Duration.ofHours(1), node.address()).closeTimeout(Duration.ofMillis(200)));
-            client.keepRegistered(spec).awaitRegistered(PATIENCE);
+            client.keepRegistered(spec).awaitRegistered(TIMEOUT);
             node.hang();
             CompletableFuture<ServiceInstances> underway = client.async().discover(ServiceQuery.of("payments"));
             client.close(); // must not wait for the one-hour deadline
@@ -441,16 +445,16 @@ class RegistryClientIntegrationTest {
         }
 
         @Test
-        void aClosedClientLeavesNoThreadOfItsOwn() {
+        void closeLeaksNoThreads() {
             ScriptedNode node = node("n1");
             RegistryClient client = RegistryClient.builder()
                     .addresses(node.address())
                     .name("leaving")
                     .build();
-            client.keepRegistered(spec).awaitRegistered(PATIENCE);
+            client.keepRegistered(spec).awaitRegistered(TIMEOUT);
             assertThat(threadsNamed("leaving")).isNotEmpty();
             client.close();
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(threadsNamed("leaving")).isEmpty());
         }
 
@@ -466,7 +470,7 @@ class RegistryClientIntegrationTest {
     class Watches {
 
         @Test
-        void areAsManyAsAreWantedAndHoldNothingUp() {
+        void exceedTheStreamLimitWithoutBlockingCalls() {
             ScriptedNode node = new ScriptedNode("n1", 60);
             open.add(node);
             RegistryClient client = client(node.address());
@@ -474,29 +478,29 @@ class RegistryClientIntegrationTest {
                     .mapToObj(i -> client.view(ViewQuery.of("service-" + i)))
                     .toList();
             client.register(spec);
-            assertThat(client.keepRegistered(spec).awaitRegistered(PATIENCE).leaseId())
+            assertThat(client.keepRegistered(spec).awaitRegistered(TIMEOUT).leaseId())
                     .isPositive();
-            assertThat(views).allSatisfy(view -> view.awaitSynced(PATIENCE));
+            assertThat(views).allSatisfy(view -> view.awaitSynced(TIMEOUT));
         }
     }
 
     /** At the top level so that it overlaps with the nested tests: the client takes up to ten seconds to refresh the members. */
     @Test
-    @BesideOthers
-    void outlivesTheReplacementOfEveryNodeThatTheClientWasTold() {
-        ScriptedNode told = node("n1");
+    @RunsConcurrently
+    void survivesTheReplacementOfAllSeedNodes() {
+        ScriptedNode seed = node("n1");
         ScriptedNode joined = node("n2");
-        told.members(told, joined);
+        seed.members(seed, joined);
         joined.members(joined);
-        RegistryClient client = client(told.address());
+        RegistryClient client = client(seed.address());
         Registration registration = client.keepRegistered(spec);
-        registration.awaitRegistered(PATIENCE);
-        await().atMost(PATIENCE)
+        registration.awaitRegistered(TIMEOUT);
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(joined.received(StatusRequest.class)).isNotEmpty());
-        told.stop();
+        seed.stop();
         long before = registration.counters().renewals();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(registration.counters().renewals()).isGreaterThan(before));
         awaitStateRegistered(registration);
@@ -513,12 +517,12 @@ class RegistryClientIntegrationTest {
 
     /** Returns a client whose attempts do not time out, so that tests can count the requests that nodes receive. */
     private RegistryClient client(String... addresses) {
-        return clientWithin(PATIENCE, addresses);
+        return clientWithin(TIMEOUT, addresses);
     }
 
     /** Returns a client with a short attempt timeout, which fails over from a hung node. */
-    private RegistryClient impatientClient(String... addresses) {
-        return built(within(PATIENCE, addresses).attemptTimeout(Duration.ofSeconds(1)));
+    private RegistryClient failoverClient(String... addresses) {
+        return built(within(TIMEOUT, addresses).attemptTimeout(Duration.ofSeconds(1)));
     }
 
     private RegistryClient clientWithin(Duration deadline, String... addresses) {
@@ -530,7 +534,7 @@ class RegistryClientIntegrationTest {
                 .addresses(addresses)
                 .callDeadline(deadline)
                 .attemptTimeout(deadline)
-                .closeTimeout(PATIENCE);
+                .closeTimeout(TIMEOUT);
     }
 
     private RegistryClient built(RegistryClient.Builder builder) {
@@ -546,13 +550,13 @@ class RegistryClientIntegrationTest {
     /** Waits for the state Registered. With a TTL of one second, any late renewal makes the registration briefly Unreachable. */
     private static void awaitStateRegistered(Registration registration) {
         await().pollDelay(Duration.ZERO)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(registration.state()).isInstanceOf(RegistrationState.Registered.class));
     }
 
     /** Waits until the client has a connection, because a request that was never sent cannot be indeterminate. */
     private static RegistryClient connected(RegistryClient client) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() ->
                         assertThat(client.discover(ServiceQuery.of("payments"))).isNotNull());

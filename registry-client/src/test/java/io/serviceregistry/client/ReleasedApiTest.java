@@ -11,19 +11,19 @@ import org.junit.jupiter.api.Test;
 class ReleasedApiTest {
     private static final String FILE = "client-api.txt";
 
-    private final SortedSet<String> today = JavaSignatures.of(
+    private final SortedSet<String> currentApi = JavaSignatures.of(
             "io.serviceregistry.client", type -> !type.getPackageName().contains(".internal"));
 
     @Test
-    void whatApplicationsCompileAgainstStays() {
-        assertThat(today).hasSizeGreaterThan(500);
-        ReleasedNames.assertKept(FILE, today);
+    void keepsAllReleasedSignatures() {
+        assertThat(currentApi).hasSizeGreaterThan(500);
+        ReleasedNames.assertKept(FILE, currentApi);
     }
 
     @Test
-    void whatApplicationsImplementAsksForNoMore() {
+    void addsNoAbstractMethodsToReleasedTypes() {
         SortedSet<String> released = ReleasedNames.of(FILE);
-        assertThat(today)
+        assertThat(currentApi)
                 .filteredOn(line -> line.startsWith(JavaSignatures.TO_IMPLEMENT)
                         && released.contains("type " + line.replaceAll("implement |\\.[^.(]*\\(.*", "")))
                 .isSubsetOf(released);

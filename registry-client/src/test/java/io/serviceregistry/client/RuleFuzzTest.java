@@ -3,7 +3,7 @@ package io.serviceregistry.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.serviceregistry.node.testkit.Fuzz;
+import io.serviceregistry.node.testkit.ParserFuzzer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -12,7 +12,7 @@ class RuleFuzzTest {
     @ParameterizedTest
     @ValueSource(strings = {"register, Discover:shop/pay*", "operate:payments", "admin"})
     void rules(String good) {
-        Fuzz.text(getClass(), good, IllegalArgumentException.class, text -> {
+        ParserFuzzer.text(getClass(), good, IllegalArgumentException.class, text -> {
             Rule rule = Rule.parse(text);
             assertThatCode(() -> assertThat(Rule.parse(rule.toString())).isEqualTo(rule))
                     .doesNotThrowAnyException();

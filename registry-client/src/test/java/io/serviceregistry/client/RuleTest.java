@@ -17,7 +17,7 @@ class RuleTest {
                 "operate:shop/pay*|operate:shop/pay*",
                 "admin|admin:*/*"
             })
-    void aRuleIsReadAsPeopleWriteItAndAsItIsPrinted(String written, String printed) {
+    void parsesHandWrittenAndPrintedRules(String written, String printed) {
         assertThat(Rule.parse(written)).hasToString(printed).isEqualTo(Rule.parse(printed));
     }
 
@@ -34,7 +34,7 @@ class RuleTest {
                 "discover:/a",
                 "discover:a/b/c"
             })
-    void nothingIsGuessed(String written) {
+    void rejectsMalformedRules(String written) {
         assertThatThrownBy(() -> Rule.parse(written)).hasMessageContaining("expected");
     }
 }

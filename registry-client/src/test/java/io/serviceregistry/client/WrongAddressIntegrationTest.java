@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.Server;
 import com.sun.net.httpserver.HttpServer;
-import io.serviceregistry.client.testkit.NamedServer;
+import io.serviceregistry.client.testkit.NameEchoServer;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,12 +23,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 class WrongAddressIntegrationTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The number of clients per test. Each starts at a random address, so several are needed to hit the wrong one. */
     private static final int CLIENTS = 8;
 
-    enum Stranger {
+    enum WrongServer {
         /** An HTTP server with HTTP/2 support, like a node's HTTP port. */
         HTTP {
             @Override
@@ -46,7 +46,7 @@ class WrongAddressIntegrationTest {
         OTHER_GRPC {
             @Override
             String start(List<AutoCloseable> open) {
-                NamedServer server = new NamedServer("peer");
+                NameEchoServer server = new NameEchoServer("peer");
                 open.add(server);
                 return server.uri().substring("grpc://".length());
             }
@@ -80,22 +80,22 @@ class WrongAddressIntegrationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Stranger.class)
-    void doesNotKeepAClientFromTheOthers(Stranger stranger) throws Exception {
-        String wrong = stranger.start(open);
+    @EnumSource(WrongServer.class)
+    void failsOverFromAWrongAddress(WrongServer wrongServer) throws Exception {
+        String wrong = wrongServer.start(open);
         for (int i = 0; i < CLIENTS; i++) {
             RegistryClient client = client(wrong, node.address());
             client.discover(ServiceQuery.of("payments"));
             client.keepRegistered(InstanceSpec.of("payments", "i-" + i, "http://10.0.0.7:8080"))
-                    .awaitRegistered(PATIENCE);
-            client.watch(WatchQuery.of("payments"), new WatchListener() {}).awaitSynced(PATIENCE);
+                    .awaitRegistered(TIMEOUT);
+            client.watch(WatchQuery.of("payments"), new WatchListener() {}).awaitSynced(TIMEOUT);
         }
     }
 
     @ParameterizedTest
-    @EnumSource(Stranger.class)
-    void isNamedWhenThereIsNoOther(Stranger stranger) throws Exception {
-        String wrong = stranger.start(open);
+    @EnumSource(WrongServer.class)
+    void reportsAWrongAddressIfItIsTheOnlyOne(WrongServer wrongServer) throws Exception {
+        String wrong = wrongServer.start(open);
         assertThatThrownBy(() -> client(wrong).discover(ServiceQuery.of("payments")))
                 .isInstanceOf(UnavailableException.class)
                 .hasMessageStartingWith("Discover at " + wrong + ": the server is not a registry node");
@@ -104,8 +104,8 @@ class WrongAddressIntegrationTest {
     private RegistryClient client(String... addresses) {
         RegistryClient client = RegistryClient.builder()
                 .addresses(addresses)
-                .callDeadline(PATIENCE)
-                .attemptTimeout(PATIENCE)
+                .callDeadline(TIMEOUT)
+                .attemptTimeout(TIMEOUT)
                 .build();
         open.add(client);
         return client;

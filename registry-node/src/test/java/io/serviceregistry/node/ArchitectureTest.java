@@ -3,11 +3,13 @@ package io.serviceregistry.node;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -16,10 +18,11 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.serviceregistry.node.service.AdmissionControl;
-import io.serviceregistry.node.service.Caller;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.request.ApiCaller;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,17 +32,73 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 
-/**
- * Who may import whom in the node.
- *
- * <p>The rules hold for whatever is there: a package that does not exist yet breaks none of them. A rule that is
- * in the way of a good idea is changed here, in the same commit and with the reason, never worked around.
- */
+/** Checks the dependencies between the packages of the node. If a rule blocks a better design, change it and give the reason. */
 @AnalyzeClasses(packages = "io.serviceregistry.node", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
     private static final String NODE = "io.serviceregistry.node.";
+    private static final String HTTP_APIS =
+            "protocol.http protocol.rest protocol.simple protocol.prometheus protocol.ui";
+
+    /** Each top-level package, and all others that it may use. Every package may use {@code time}, and {@code boot} may use all. */
+    private static final String ALLOWED_DEPENDENCIES = """
+        core:
+        time:
+        fault:
+        codec:       core
+        storage:     fault
+        config:      core storage
+        net:         config fault
+        metrics:     net
+        auth:        core config fault net
+        backup:      core codec config
+        replication: core config
+        lease:       core replication
+        consistency: core replication
+        watch:       core
+        replica:     core replication lease consistency watch
+        raft:        core codec config fault net replication storage
+        api:         core auth config consistency net replica replication watch
+        health:      core api config consistency net replica replication
+        membership:  core api config replication
+        protocol:    core api auth codec config metrics net replication sync watch
+        sync:        core api auth config protocol
+        peer:        core api codec config health membership net protocol.common replication
+        datadir:     core codec config fault membership net peer raft replication storage
+        """;
+
+    @ArchTest
+    static void packagesUseOnlyTheirAllowedDependencies(JavaClasses node) {
+        Stream.Builder<String> known = Stream.<String>builder().add("boot");
+        for (String line : ALLOWED_DEPENDENCIES.lines().toList()) {
+            String[] names = line.split("[: ]+");
+            known.add(names[0]);
+            noClasses()
+                    .that()
+                    .resideInAPackage(NODE + names[0] + "..")
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage(NODE + ".")
+                            .and(not(resideInAnyPackage(packages(String.join(" ", names) + " time")))))
+                    .check(node);
+        }
+        classes()
+                .should()
+                .resideInAnyPackage(packages(String.join(" ", known.build().toList())))
+                .check(node);
+    }
+
+    @ArchTest
+    static void packagesAreFreeOfCycles(JavaClasses node) {
+        for (String slice : new String[] {"(*)..", "protocol.(*)..", "raft.(**)", "api.(**)", "net.(**)"}) {
+            slices().matching(NODE + slice)
+                    .should()
+                    .beFreeOfCycles()
+                    .ignoreDependency(resideInAnyPackage(packages("protocol")), resideInAnyPackage(packages("sync")))
+                    .check(node);
+        }
+    }
 
     @ArchTest
     static final ArchRule coreDependsOnNothingButTheLanguage = classes()
@@ -55,8 +114,7 @@ class ArchitectureTest {
                     "java.util.stream",
                     "org.jspecify.annotations..",
                     "org.pcollections..")
-            .allowEmptyShould(true)
-            .because("a replica must reach the same state from the same log, whatever machine it runs on");
+            .because("every replica must compute the same state from the same log, on any machine");
 
     @ArchTest
     static final ArchRule coreReadsNoAmbientInput = noClasses()
@@ -75,7 +133,6 @@ class ArchitectureTest {
             .callMethod(System.class, "getenv", String.class)
             .orShould()
             .callMethod(System.class, "getProperty", String.class)
-            .allowEmptyShould(true)
             .because("hash order depends on insertion history, and Set.copyOf and Map.copyOf order by the JVM run");
 
     @ArchTest
@@ -85,8 +142,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(Thread.class, ThreadLocal.class)
-            .allowEmptyShould(true)
-            .because("one thread applies the log; the core does not know which");
+            .because("the core must not depend on the thread that applies the log");
 
     @ArchTest
     static final ArchRule onlyTimeReadsTheClock = noClasses()
@@ -101,407 +157,153 @@ class ArchitectureTest {
             .orShould()
             .dependOnClassesThat()
             .areAssignableTo(Clock.class)
-            .allowEmptyShould(true)
-            .because("time is an input: whoever needs it is handed a clock, so that a test can move it");
+            .because("a class that needs the time receives a clock, so that a test can advance it");
 
     @ArchTest
-    static final ArchRule chanceComesFromASeed = noClasses()
+    static final ArchRule randomnessComesFromASeed = noClasses()
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(ThreadLocalRandom.class)
             .orShould()
             .callMethod(Math.class, "random")
-            .allowEmptyShould(true)
             .because("a run must be repeatable from its seed: pass a generator in the constructor");
 
     @ArchTest
-    static final ArchRule ratisStaysInRaft = noClasses()
-            .that()
-            .resideOutsideOfPackage(NODE + "raft..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.apache.ratis..")
-            .allowEmptyShould(true)
-            .because("Ratis brings its own shaded gRPC and Protobuf, and two ByteStrings must never meet");
+    static final ArchRule ratisStaysInRaft = onlyIn("raft", "org.apache.ratis..")
+            .because("the gRPC and Protobuf classes shaded into Ratis must not mix with the regular ones");
 
     @ArchTest
-    static final ArchRule grpcStaysInItsDoors = noClasses()
-            .that()
-            .resideOutsideOfPackages(NODE + "rpc..", NODE + "peer..", NODE + "boot..")
-            .and()
-            .haveNameNotMatching(NODE + "door.Grpc(Tls|Port)(\\$.*)?") // TLS and limits of both servers
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.grpc..")
-            .allowEmptyShould(true)
-            .because("a use case that knows a transport cannot be called from the next door");
+    static final ArchRule grpcStaysInTransports = onlyIn("protocol.grpc peer boot net.listener", "io.grpc..")
+            .because("an API operation must be usable from every protocol");
 
     @ArchTest
-    static final ArchRule nettyStaysInTheDoors = noClasses()
-            .that()
-            .resideOutsideOfPackages(NODE + "dns..", NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.netty..")
-            .allowEmptyShould(true);
+    static final ArchRule nettyStaysInTransports =
+            onlyIn("net.listener net.http peer protocol.grpc protocol.dns " + HTTP_APIS, "io.netty..");
 
     @ArchTest
-    static final ArchRule httpLibraryStaysInHttp = noClasses()
-            .that()
-            .resideOutsideOfPackages(NODE + "http..", NODE + "boot..", NODE + "consul..", NODE + "eureka..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("com.linecorp.armeria..")
-            .allowEmptyShould(true);
+    static final ArchRule armeriaStaysInHttp =
+            onlyIn("boot sync net.http protocol.consul protocol.eureka " + HTTP_APIS, "com.linecorp.armeria..");
+
+    @ArchTest
+    static final ArchRule protobufStaysInCodecAndTransports = onlyIn(
+                    "codec peer net.listener protocol.common protocol.grpc " + HTTP_APIS,
+                    "com.google.protobuf..",
+                    "com.google.rpc..",
+                    "io.serviceregistry.proto..")
+            .because("messages are converted to records where they enter the node");
+
+    @ArchTest
+    static final ArchRule onlyCodecAndPeerUseTheLogSchema = onlyIn("codec peer", "io.serviceregistry.proto.log..")
+            .because("the disk format changes more slowly than the public API; peers forward encoded commands");
+
+    @ArchTest
+    static final ArchRule onlyPeerUsesThePeerSchema = onlyIn("peer", "io.serviceregistry.proto.peer..");
 
     @ArchTest
     static final ArchRule micrometerStaysInMetrics = noClasses()
             .that()
             .resideOutsideOfPackage(NODE + "metrics..")
             .and()
-            .doNotHaveFullyQualifiedName(NODE + "http.HttpFlags") // takes the HTTP library's own meters away
+            .doNotHaveFullyQualifiedName(NODE + "protocol.http.HttpFlags") // disables Armeria's own meters
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.micrometer..", "io.prometheus..")
-            .allowEmptyShould(true)
-            .because("what is counted is a plain number where it happens, and costs nothing until somebody reads it");
+            .because("a counter is a plain number, which costs nothing until it is scraped");
 
     @ArchTest
-    static final ArchRule metricsKnowNothingOfWhatIsMeasured = noClasses()
-            .that()
-            .resideInAPackage(NODE + "metrics..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "agreement..",
-                    NODE + "boot..",
-                    NODE + "codec..",
-                    NODE + "config..",
-                    NODE + "core..",
-                    NODE + "http..",
-                    NODE + "lease..",
-                    NODE + "raft..",
-                    NODE + "replication..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..",
-                    NODE + "watch..")
-            .allowEmptyShould(true)
-            .because("boot says which number is which metric");
+    static final ArchRule onlyTheScrapeEndpointUsesMetrics =
+            onlyIn("metrics boot protocol.prometheus", NODE + "metrics..");
 
     @ArchTest
-    static final ArchRule whatIsMeasuredKnowsNoMetrics = noClasses()
-            .that()
-            .resideInAnyPackage(
-                    NODE + "agreement..",
-                    NODE + "codec..",
-                    NODE + "core..",
-                    NODE + "disk..",
-                    NODE + "door..",
-                    NODE + "lease..",
-                    NODE + "raft..",
-                    NODE + "replication..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..",
-                    NODE + "watch..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage(NODE + "metrics..")
-            .allowEmptyShould(true);
-
-    @ArchTest
-    static final ArchRule protobufStaysInCodecAndDoors = noClasses()
-            .that()
-            .resideOutsideOfPackages(
-                    NODE + "codec..", NODE + "door..", NODE + "rpc..", NODE + "peer..", NODE + "http..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("com.google.protobuf..", "com.google.rpc..", "io.serviceregistry.proto..")
-            .allowEmptyShould(true)
-            .because("bytes become records at the edge, and only there");
-
-    @ArchTest
-    static final ArchRule onlyCodecReadsTheLogSchema = noClasses()
-            .that()
-            .resideOutsideOfPackages(NODE + "codec..", NODE + "peer..") // nodes forward commands as codec makes them
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.serviceregistry.proto.log..")
-            .allowEmptyShould(true)
-            .because("what is on disk changes slower than what is on the wire");
-
-    @ArchTest
-    static final ArchRule onlyPeerSpeaksToPeers = noClasses()
-            .that()
-            .resideOutsideOfPackage(NODE + "peer..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("io.serviceregistry.proto.peer..")
-            .allowEmptyShould(true);
-
-    @ArchTest
-    static final ArchRule codecKnowsOnlyCoreAndTheLogSchema = noClasses()
+    static final ArchRule codecUsesOnlyTheLogSchema = noClasses()
             .that()
             .resideInAPackage(NODE + "codec..")
             .should()
-            .dependOnClassesThat(resideInAnyPackage("io.serviceregistry.proto.v1..", "io.serviceregistry.proto.peer..")
-                    .and(not(nameMatching(
-                            ".*\\.BackupHeader(\\$.*|OrBuilder)?")))) // which others read in a file of ours
-            .orShould()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "agreement..",
-                    NODE + "boot..",
-                    NODE + "config..",
-                    NODE + "http..",
-                    NODE + "lease..",
-                    NODE + "raft..",
-                    NODE + "replication..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..",
-                    NODE + "watch..")
-            .allowEmptyShould(true);
+            .dependOnClassesThat(resideInAnyPackage("io.serviceregistry.proto.v1..")
+                    .and(not(
+                            nameMatching(".*\\.BackupHeader(\\$.*|OrBuilder)?")))); // clients read it from backup files
 
     @ArchTest
-    static final ArchRule everyUseCaseKnowsItsCaller = methods()
+    static final ArchRule everyOperationTakesTheCallerFirst = methods()
             .that()
             .arePublic()
             .and()
             .haveRawReturnType(CompletableFuture.class)
             .and()
-            .areDeclaredInClassesThat()
-            .resideInAPackage(NODE + "service")
+            .areDeclaredInClassesThat(are(resideInAnyPackage(packages("api"))))
             .and()
             .areDeclaredInClassesThat()
             .areNotInterfaces()
-            .should(new ArchCondition<JavaMethod>("be told who calls before anything else") {
+            .should(new ArchCondition<JavaMethod>("take the caller as their first parameter") {
                 @Override
                 public void check(JavaMethod method, ConditionEvents events) {
-                    boolean told = !method.getRawParameterTypes().isEmpty()
-                            && method.getRawParameterTypes().get(0).isEquivalentTo(Caller.class);
-                    events.add(new SimpleConditionEvent(method, told, method.getFullName()));
+                    boolean first = !method.getRawParameterTypes().isEmpty()
+                            && method.getRawParameterTypes().get(0).isEquivalentTo(ApiCaller.class);
+                    events.add(new SimpleConditionEvent(method, first, method.getFullName()));
                 }
             })
-            .because("rights, audit and limits are decided at one gate, by caller and action");
+            .because("permissions, auditing and limits are decided in one place, by caller and action");
 
     @ArchTest
-    static final ArchRule everyUseCaseAsksTheGate = methods()
+    static final ArchRule everyOperationPassesAdmissionControl = methods()
             .that()
             .arePublic()
             .and()
-            .areDeclaredInClassesThat()
-            .resideInAPackage(NODE + "service")
-            .should(new ArchCondition<JavaMethod>("ask the gate, if they have a caller") {
+            .areDeclaredInClassesThat(are(resideInAnyPackage(packages("api"))))
+            .should(new ArchCondition<JavaMethod>("call admission control if they have a caller") {
                 @Override
                 public void check(JavaMethod method, ConditionEvents events) {
                     events.add(new SimpleConditionEvent(
-                            method, !hasCaller(method) || reachesTheGate(method), method.getFullName()));
+                            method, !hasCaller(method) || reachesAdmissionControl(method), method.getFullName()));
                 }
             });
 
     @ArchTest
-    static final ArchRule aReplicaIsMadeOfPorts = noClasses()
+    static final ArchRule protocolsOnlyCallApiOperations = noClasses()
             .that()
-            .resideInAPackage(NODE + "replica..")
+            .resideInAnyPackage(packages("protocol sync peer net"))
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "boot..",
-                    NODE + "codec..",
-                    NODE + "config..",
-                    NODE + "disk..",
-                    NODE + "door..",
-                    NODE + "fault..",
-                    NODE + "http..",
-                    NODE + "membership..",
-                    NODE + "raft..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..")
-            .because("the simulation and tests run the same one, and a process may have several");
-
-    @ArchTest
-    static final ArchRule replicationIsPortsAndLogic = noClasses()
-            .that()
-            .resideInAPackage(NODE + "replication..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "agreement..",
-                    NODE + "boot..",
-                    NODE + "codec..",
-                    NODE + "http..",
-                    NODE + "lease..",
-                    NODE + "raft..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..",
-                    NODE + "watch..")
-            .allowEmptyShould(true);
-
-    @ArchTest
-    static final ArchRule watchFollowsTheViewAlone = noClasses()
-            .that()
-            .resideInAPackage(NODE + "watch..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "boot..",
-                    NODE + "codec..",
-                    NODE + "http..",
-                    NODE + "lease..",
-                    NODE + "raft..",
-                    NODE + "replication..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..")
-            .allowEmptyShould(true);
-
-    @ArchTest
-    static final ArchRule leaseProposesThroughThePortOnly = noClasses()
-            .that()
-            .resideInAPackage(NODE + "lease..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "agreement..",
-                    NODE + "boot..",
-                    NODE + "codec..",
-                    NODE + "http..",
-                    NODE + "raft..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..",
-                    NODE + "watch..")
-            .allowEmptyShould(true);
-
-    @ArchTest
-    static final ArchRule agreementComparesThroughThePortsOnly = noClasses()
-            .that()
-            .resideInAPackage(NODE + "agreement..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "boot..",
-                    NODE + "codec..",
-                    NODE + "http..",
-                    NODE + "lease..",
-                    NODE + "raft..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..",
-                    NODE + "watch..")
-            .allowEmptyShould(true);
-
-    @ArchTest
-    static final ArchRule checksReportThroughThePortsOnly = noClasses()
-            .that()
-            .resideInAPackage(NODE + "checks..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "codec..",
-                    NODE + "door..",
-                    NODE + "http..",
-                    NODE + "metrics..",
-                    NODE + "raft..",
-                    NODE + "rpc..");
-
-    @ArchTest
-    static final ArchRule aNodeRunsNoCommands = noClasses()
-            .should()
-            .dependOnClassesThat()
-            .belongToAnyOf(ProcessBuilder.class, Process.class)
-            .because("whoever may register a check must not get to run programs on a node");
-
-    @ArchTest
-    static final ArchRule useCasesKnowNoTransportAndNoAdapter = noClasses()
-            .that()
-            .resideInAPackage(NODE + "service..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "boot..",
-                    NODE + "codec..",
-                    NODE + "door..",
-                    NODE + "http..",
-                    NODE + "raft..",
-                    NODE + "peer..",
-                    NODE + "rpc..")
-            .allowEmptyShould(true);
-
-    @ArchTest
-    static final ArchRule raftKnowsNoDoorAndNoUseCase = noClasses()
-            .that()
-            .resideInAPackage(NODE + "raft..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    NODE + "agreement..",
-                    NODE + "boot..",
-                    NODE + "http..",
-                    NODE + "lease..",
-                    NODE + "peer..",
-                    NODE + "rpc..",
-                    NODE + "service..",
-                    NODE + "watch..")
-            .allowEmptyShould(true)
-            .because("an adapter translates and holds no decisions");
-
-    @ArchTest
-    static final ArchRule doorsCallUseCases = noClasses()
-            .that()
-            .resideInAnyPackage(
-                    NODE + "door..",
-                    NODE + "rpc..",
-                    NODE + "peer..",
-                    NODE + "http..",
-                    NODE + "consul..",
-                    NODE + "dns..",
-                    NODE + "eureka..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(NODE + "boot..", NODE + "core.state..", NODE + "lease..", NODE + "raft..")
+            .resideInAnyPackage(NODE + "core.state..")
             .orShould()
             .dependOnClassesThat()
             .haveSimpleName("WatchHub")
-            .allowEmptyShould(true)
-            .because("a door adapts and decides nothing; of a watch it knows what is sent, and to whom");
+            .because("a protocol adapter translates, and decides nothing");
 
     @ArchTest
-    static final ArchRule nobodyImportsBoot = noClasses()
-            .that()
-            .resideOutsideOfPackage(NODE + "boot..")
+    static final ArchRule aNodeStartsNoProcesses = noClasses()
             .should()
             .dependOnClassesThat()
-            .resideInAPackage(NODE + "boot..")
-            .allowEmptyShould(true)
-            .because("boot is the only package that sees everything");
+            .belongToAnyOf(ProcessBuilder.class, Process.class)
+            .because("the permission to register a health check must not allow running programs on a node");
 
     @ArchTest
-    static final ArchRule packagesAreFreeOfCycles = slices().matching("io.serviceregistry.node.(*)..")
-            .should()
-            .beFreeOfCycles()
-            .allowEmptyShould(true);
+    static final ArchRule classNamesAreSpecific =
+            noClasses().should().haveNameMatching(".*(Manager|Utils?|Helper|Impl)");
 
-    @ArchTest
-    static final ArchRule namesSayWhat = noClasses()
-            .should()
-            .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
-            .allowEmptyShould(true)
-            .because("a class is named after what it is");
-
-    private static boolean hasCaller(JavaMethod method) {
-        return method.getRawParameterTypes().stream().anyMatch(type -> type.isEquivalentTo(Caller.class));
+    /** Returns a rule that allows the given libraries only in the given packages of the node. */
+    private static ArchRule onlyIn(String packageNames, String... libraries) {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackages(packages(packageNames))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(libraries);
     }
 
-    /** Follows the caller wherever it is handed on. */
-    private static boolean reachesTheGate(JavaMethod method) {
+    private static String[] packages(String names) {
+        return Arrays.stream(names.split(" ")).map(name -> NODE + name + "..").toArray(String[]::new);
+    }
+
+    private static boolean hasCaller(JavaMethod method) {
+        return method.getRawParameterTypes().stream().anyMatch(type -> type.isEquivalentTo(ApiCaller.class));
+    }
+
+    /** Follows the caller through every method that it is passed to. */
+    private static boolean reachesAdmissionControl(JavaMethod method) {
         return method.getOwner().isEquivalentTo(AdmissionControl.class)
                 || method.getMethodCallsFromSelf().stream()
                         .flatMap(call -> call.getTarget().resolveMember().stream())
-                        .anyMatch(next -> !next.equals(method) && hasCaller(next) && reachesTheGate(next));
+                        .anyMatch(next -> !next.equals(method) && hasCaller(next) && reachesAdmissionControl(next));
     }
 }

@@ -32,13 +32,13 @@ class ReleasedSchemaTest {
             Snapshot.getDescriptor());
 
     @Test
-    void everyReleasedMessageIsUnderstoodAsItWas() {
-        SortedSet<String> today = new TreeSet<>();
+    void keepsEveryReleasedFieldEnumValueAndMethod() {
+        SortedSet<String> current = new TreeSet<>();
         for (FileDescriptor file : FILES) {
-            add(file, today);
-            file.getDependencies().forEach(dependency -> add(dependency, today));
+            add(file, current);
+            file.getDependencies().forEach(dependency -> add(dependency, current));
         }
-        ReleasedNames.assertKept("schema.txt", today);
+        ReleasedNames.assertKept("schema.txt", current);
     }
 
     private static void add(FileDescriptor file, SortedSet<String> lines) {

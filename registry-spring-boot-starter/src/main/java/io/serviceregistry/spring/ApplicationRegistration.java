@@ -27,8 +27,8 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
     private static final String NO_PORT = "the application has no web server or gRPC server with a known port; set"
             + " serviceregistry.instance.port, or serviceregistry.registration.enabled=false";
 
-    private final Registrations registrations;
-    private final SelfDescription description;
+    private final LocalRegistrations registrations;
+    private final LocalInstanceDescriptor description;
     private final RegistrationHooks hooks;
     private final @Nullable Duration requiredWithin;
     private final ConfigurableApplicationContext context;
@@ -36,8 +36,8 @@ final class ApplicationRegistration implements SmartLifecycle, DisposableBean {
     private volatile @Nullable InstanceKey registered;
 
     ApplicationRegistration(
-            Registrations registrations,
-            SelfDescription description,
+            LocalRegistrations registrations,
+            LocalInstanceDescriptor description,
             RegistrationHooks hooks,
             @Nullable Duration requiredWithin,
             ConfigurableApplicationContext context) {

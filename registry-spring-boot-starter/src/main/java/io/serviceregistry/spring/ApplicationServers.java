@@ -32,7 +32,7 @@ final class ApplicationServers implements SmartApplicationListener {
      * @param scheme the scheme, or null to derive it from Spring Boot's {@code server.ssl} properties
      * @param address the bound address, or null to use Spring Boot's {@code server.address}
      */
-    record Listener(
+    record ListenAddress(
             int port, @Nullable String scheme, @Nullable InetAddress address) {}
 
     private final ApplicationContext context;
@@ -50,7 +50,7 @@ final class ApplicationServers implements SmartApplicationListener {
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
         Object announced = ClassUtils.hasMethod(event.getClass(), "getServer")
-                ? Reflection.call(event, "getServer")
+                ? ReflectiveCalls.call(event, "getServer")
                 : event.getSource();
         if (announced instanceof Server server) {
             grpcServers.removeIf(Server::isShutdown);
@@ -58,7 +58,7 @@ final class ApplicationServers implements SmartApplicationListener {
         }
     }
 
-    Optional<Listener> findWeb() {
+    Optional<ListenAddress> findWeb() {
         if (isEmbedded()) {
             return findPort("local.server.port");
         }
@@ -70,10 +70,10 @@ final class ApplicationServers implements SmartApplicationListener {
         return TomcatConnectors.find(ManagementFactory.getPlatformMBeanServer()).or(() -> findPort("server.port"));
     }
 
-    Optional<Listener> findGrpc() {
+    Optional<ListenAddress> findGrpc() {
         return Stream.concat(grpcServers.stream(), context.getBeanProvider(Server.class).stream())
                 .flatMap(ApplicationServers::sockets)
-                .map(socket -> new Listener(socket.getPort(), "grpc", socket.getAddress()))
+                .map(socket -> new ListenAddress(socket.getPort(), "grpc", socket.getAddress()))
                 .findFirst();
     }
 
@@ -81,7 +81,7 @@ final class ApplicationServers implements SmartApplicationListener {
     Optional<String> findWarPath() {
         return isEmbedded() || !context.containsBean(SERVLET_CONTEXT)
                 ? Optional.empty()
-                : Optional.of((String) Reflection.get(context.getBean(SERVLET_CONTEXT), "getContextPath"));
+                : Optional.of((String) ReflectiveCalls.get(context.getBean(SERVLET_CONTEXT), "getContextPath"));
     }
 
     boolean hasWebActuator() {
@@ -104,9 +104,9 @@ final class ApplicationServers implements SmartApplicationListener {
         return context.getEnvironment().containsProperty("local.server.port");
     }
 
-    private Optional<Listener> findPort(String property) {
+    private Optional<ListenAddress> findPort(String property) {
         int port = context.getEnvironment().getProperty(property, Integer.class, 0);
-        return port > 0 ? Optional.of(new Listener(port, null, null)) : Optional.empty();
+        return port > 0 ? Optional.of(new ListenAddress(port, null, null)) : Optional.empty();
     }
 
     /** Returns the TCP addresses of a gRPC server. Skips in-process servers and Unix domain sockets, which have no port. */

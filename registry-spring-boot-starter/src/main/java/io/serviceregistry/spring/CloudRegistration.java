@@ -7,13 +7,13 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 /** The Spring Cloud {@link Registration} of the application's own instance. A random port is available once the server has started. */
 final class CloudRegistration implements Registration {
 
-    private final SelfDescription description;
+    private final LocalInstanceDescriptor description;
 
-    CloudRegistration(SelfDescription description) {
+    CloudRegistration(LocalInstanceDescriptor description) {
         this.description = description;
     }
 
-    SelfDescription description() {
+    LocalInstanceDescriptor description() {
         return description;
     }
 
@@ -44,7 +44,7 @@ final class CloudRegistration implements Registration {
 
     @Override
     public boolean isSecure() {
-        return FoundInstance.isSecure(getScheme());
+        return DiscoveredInstance.isSecure(getScheme());
     }
 
     @Override

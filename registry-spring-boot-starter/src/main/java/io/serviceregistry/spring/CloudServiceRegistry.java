@@ -16,11 +16,12 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 /** Spring Cloud's {@link ServiceRegistry}, which the Actuator endpoint {@code serviceregistry} uses. Accepts any {@link Registration}. */
 final class CloudServiceRegistry implements ServiceRegistry<Registration> {
 
-    private final Registrations registrations;
+    private final LocalRegistrations registrations;
     private final RegistryClient client;
     private final ServiceRegistryProperties properties;
 
-    CloudServiceRegistry(Registrations registrations, RegistryClient client, ServiceRegistryProperties properties) {
+    CloudServiceRegistry(
+            LocalRegistrations registrations, RegistryClient client, ServiceRegistryProperties properties) {
         this.registrations = registrations;
         this.client = client;
         this.properties = properties;
@@ -95,6 +96,6 @@ final class CloudServiceRegistry implements ServiceRegistry<Registration> {
     }
 
     private static String authority(Registration registration) {
-        return SelfDescription.bracketed(registration.getHost()) + ':' + registration.getPort();
+        return LocalInstanceDescriptor.bracketed(registration.getHost()) + ':' + registration.getPort();
     }
 }

@@ -44,10 +44,10 @@ final class ConfigServerImport implements ConfigDataLocationResolver<ConfigDataR
     }
 
     private static void provideLookup(ConfigDataLocationResolverContext context) {
-        Object bootstrap = Reflection.get(context, "getBootstrapContext");
+        Object bootstrap = ReflectiveCalls.get(context, "getBootstrapContext");
         BindHandler decryption = (BindHandler) Objects.requireNonNullElse(
-                Reflection.call(bootstrap, "getOrElse", BindHandler.class, null), BindHandler.DEFAULT);
-        if (Reflection.call(bootstrap, "getOrElse", ConfigServerLookup.class, null)
+                ReflectiveCalls.call(bootstrap, "getOrElse", BindHandler.class, null), BindHandler.DEFAULT);
+        if (ReflectiveCalls.call(bootstrap, "getOrElse", ConfigServerLookup.class, null)
                 instanceof ConfigServerLookup known) {
             known.rebind(context.getBinder(), decryption);
             return;
@@ -56,15 +56,15 @@ final class ConfigServerImport implements ConfigDataLocationResolver<ConfigDataR
         registerIfAbsent(bootstrap, ConfigServerLookup.class, lookup);
         registerIfAbsent(bootstrap, ConfigServerLookup.functionType(), lookup.asFunction());
         ApplicationListener<ApplicationEvent> onClose =
-                event -> ((ConfigurableApplicationContext) Reflection.get(event, "getApplicationContext"))
+                event -> ((ConfigurableApplicationContext) ReflectiveCalls.get(event, "getApplicationContext"))
                         .addApplicationListener(lookup);
-        Reflection.call(bootstrap, "addCloseListener", onClose);
+        ReflectiveCalls.call(bootstrap, "addCloseListener", onClose);
     }
 
     private static void registerIfAbsent(Object bootstrap, Class<?> type, Object instance) {
-        Class<?> supplierType =
-                Reflection.method(bootstrap.getClass(), "registerIfAbsent", 2).getParameterTypes()[1];
-        Object supplier = ReflectionUtils.invokeMethod(Reflection.method(supplierType, "of", 1), null, instance);
-        Reflection.call(bootstrap, "registerIfAbsent", type, supplier);
+        Class<?> supplierType = ReflectiveCalls.method(bootstrap.getClass(), "registerIfAbsent", 2)
+                .getParameterTypes()[1];
+        Object supplier = ReflectionUtils.invokeMethod(ReflectiveCalls.method(supplierType, "of", 1), null, instance);
+        ReflectiveCalls.call(bootstrap, "registerIfAbsent", type, supplier);
     }
 }

@@ -35,7 +35,7 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private volatile ServiceRegistryProperties properties;
-    private volatile @Nullable FollowedServices ofApplication;
+    private volatile @Nullable DiscoveryViewCache applicationViews;
 
     ConfigServerLookup(Binder binder, BindHandler decryption) {
         this.properties = bind(binder, decryption);
@@ -44,7 +44,7 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
     static boolean isEnabled(Binder binder) {
         return binder.bind("spring.cloud.config.discovery.enabled", Boolean.class)
                         .orElse(false)
-                && SpringCloudDefaults.SWITCHES.stream()
+                && SpringCloudDefaults.ENABLE_PROPERTIES.stream()
                         .allMatch(each -> binder.bind(each, Boolean.class).orElse(true));
     }
 
@@ -76,18 +76,19 @@ final class ConfigServerLookup implements ApplicationListener<ContextRefreshedEv
     public void onApplicationEvent(ContextRefreshedEvent event) {
         // Share the application's views only within the same namespace: the remote configuration may have changed the
         // namespace.
-        event.getApplicationContext().getBeanProvider(FollowedServices.class).stream()
+        event.getApplicationContext().getBeanProvider(DiscoveryViewCache.class).stream()
                 .filter(services -> services.namespace().equals(properties.namespace()))
-                .forEach(services -> ofApplication = services);
+                .forEach(services -> applicationViews = services);
     }
 
     private List<ServiceInstance> instances(String service) {
-        FollowedServices shared = ofApplication;
+        DiscoveryViewCache shared = applicationViews;
         if (shared != null) {
             return new RegistryDiscoveryClient(shared).getInstances(service);
         }
-        try (RegistryClient client = ConfiguredClient.of(properties)) {
-            return new RegistryDiscoveryClient(new FollowedServices(client, properties, TIMEOUT)).getInstances(service);
+        try (RegistryClient client = RegistryClientFactory.create(properties)) {
+            return new RegistryDiscoveryClient(new DiscoveryViewCache(client, properties, TIMEOUT))
+                    .getInstances(service);
         }
     }
 

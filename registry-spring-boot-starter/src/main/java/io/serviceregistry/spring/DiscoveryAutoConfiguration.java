@@ -32,13 +32,13 @@ class DiscoveryAutoConfiguration {
     private static final Duration FIRST_LOOKUP_TIMEOUT = Duration.ofSeconds(3);
 
     @Bean
-    FollowedServices followedServices(RegistryClient client, ServiceRegistryProperties properties) {
-        return new FollowedServices(client, properties, FIRST_LOOKUP_TIMEOUT);
+    DiscoveryViewCache followedServices(RegistryClient client, ServiceRegistryProperties properties) {
+        return new DiscoveryViewCache(client, properties, FIRST_LOOKUP_TIMEOUT);
     }
 
     @Bean
-    Heartbeats registryHeartbeats(ApplicationEventPublisher events, ServiceRegistryProperties properties) {
-        return new Heartbeats(events, properties.discovery().heartbeatInterval());
+    HeartbeatPublisher registryHeartbeats(ApplicationEventPublisher events, ServiceRegistryProperties properties) {
+        return new HeartbeatPublisher(events, properties.discovery().heartbeatInterval());
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -51,7 +51,7 @@ class DiscoveryAutoConfiguration {
         @Bean(autowireCandidate = false)
         @ConditionalOnProperty(name = SpringCloudDefaults.CACHE, havingValue = "false")
         LoadBalancerCacheManager nothingToCache() {
-            return new NothingToCache();
+            return new NoOpLoadBalancerCache();
         }
     }
 
@@ -60,7 +60,7 @@ class DiscoveryAutoConfiguration {
     static class Blocking {
 
         @Bean
-        RegistryDiscoveryClient registryDiscoveryClient(FollowedServices services) {
+        RegistryDiscoveryClient registryDiscoveryClient(DiscoveryViewCache services) {
             return new RegistryDiscoveryClient(services);
         }
     }
@@ -70,7 +70,7 @@ class DiscoveryAutoConfiguration {
     static class Reactive {
 
         @Bean
-        RegistryReactiveDiscoveryClient registryReactiveDiscoveryClient(FollowedServices services) {
+        RegistryReactiveDiscoveryClient registryReactiveDiscoveryClient(DiscoveryViewCache services) {
             return new RegistryReactiveDiscoveryClient(services);
         }
     }

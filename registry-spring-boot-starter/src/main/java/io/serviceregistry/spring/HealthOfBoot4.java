@@ -30,30 +30,31 @@ class HealthOfBoot4 {
 
     @Bean
     @ConditionalOnEnabledHealthIndicator("serviceregistry")
-    HealthIndicator serviceregistryHealthIndicator(RegistryClient client, ObjectProvider<Registrations> registrations) {
+    HealthIndicator serviceregistryHealthIndicator(
+            RegistryClient client, ObjectProvider<LocalRegistrations> registrations) {
         RegistryHealth health = new RegistryHealth(client, registrations);
         return () -> {
-            RegistryHealth.Answer answer = health.answer();
-            return Health.status(answer.status()).withDetails(answer.details()).build();
+            RegistryHealth.Result result = health.check();
+            return Health.status(result.status()).withDetails(result.details()).build();
         };
     }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.actuate.endpoint.annotation.Endpoint")
-    @ConditionalOnBean({Registrations.class, HealthEndpoint.class})
+    @ConditionalOnBean({LocalRegistrations.class, HealthEndpoint.class})
     @ConditionalOnProperty(name = "serviceregistry.registration.health-check", matchIfMissing = true)
     static class Checks {
 
         @Bean
-        HealthChecks registryHealthChecks(
+        ActuatorHealthMonitor registryHealthChecks(
                 HealthEndpoint endpoint,
                 HealthEndpointGroups groups,
-                Registrations registrations,
+                LocalRegistrations registrations,
                 ServiceRegistryProperties properties) {
             String name = properties.registration().healthGroup();
             HealthEndpointGroup group =
                     name == null ? groups.getPrimary() : ActuatorHealth.requireGroup(groups.get(name), name);
-            return HealthChecks.of(
+            return ActuatorHealthMonitor.of(
                     () -> report(name == null ? endpoint.health() : endpoint.healthForPath(name), group),
                     registrations,
                     properties.registration());

@@ -34,8 +34,8 @@ class RegistrationAutoConfiguration {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5); // short, as the registry may be unreachable
 
     @Bean
-    Registrations registryRegistrations(RegistryClient client, ServiceRegistryProperties properties) {
-        return new Registrations(client, properties.registration().drain(), STATUS_TIMEOUT);
+    LocalRegistrations registryRegistrations(RegistryClient client, ServiceRegistryProperties properties) {
+        return new LocalRegistrations(client, properties.registration().drain(), STATUS_TIMEOUT);
     }
 
     @Bean
@@ -44,12 +44,12 @@ class RegistrationAutoConfiguration {
     }
 
     @Bean
-    SelfDescription registrySelfDescription(
+    LocalInstanceDescriptor registrySelfDescription(
             ServiceRegistryProperties properties,
             ApplicationServers servers,
             ObjectProvider<MachineAddress> machine,
             ConfigurableApplicationContext context) {
-        return new SelfDescription(
+        return new LocalInstanceDescriptor(
                 properties,
                 context.getEnvironment(),
                 servers,
@@ -57,16 +57,19 @@ class RegistrationAutoConfiguration {
     }
 
     @Bean
-    ApplicationStatus registryApplicationStatus(
-            Registrations registrations, ObjectProvider<HealthChecks> health, ConfigurableApplicationContext context) {
-        return new ApplicationStatus(registrations, () -> health.ifAvailable(HealthChecks::start), context);
+    ApplicationStatusReporter registryApplicationStatus(
+            LocalRegistrations registrations,
+            ObjectProvider<ActuatorHealthMonitor> health,
+            ConfigurableApplicationContext context) {
+        return new ApplicationStatusReporter(
+                registrations, () -> health.ifAvailable(ActuatorHealthMonitor::start), context);
     }
 
     @Bean
     @ConditionalOnProperty(name = AUTOMATIC, matchIfMissing = true)
     ApplicationRegistration applicationRegistration(
-            Registrations registrations,
-            SelfDescription description,
+            LocalRegistrations registrations,
+            LocalInstanceDescriptor description,
             ObjectProvider<RegistrationHooks> hooks,
             ServiceRegistryProperties properties,
             ConfigurableApplicationContext context) {
@@ -93,14 +96,14 @@ class RegistrationAutoConfiguration {
 
         @Bean
         @Fallback
-        CloudRegistration registryRegistration(SelfDescription description) {
+        CloudRegistration registryRegistration(LocalInstanceDescriptor description) {
             return new CloudRegistration(description);
         }
 
         @Bean
         @Fallback
         CloudServiceRegistry registryServiceRegistry(
-                Registrations registrations, RegistryClient client, ServiceRegistryProperties properties) {
+                LocalRegistrations registrations, RegistryClient client, ServiceRegistryProperties properties) {
             return new CloudServiceRegistry(registrations, client, properties);
         }
 

@@ -8,9 +8,9 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 /** The blocking Spring Cloud {@link DiscoveryClient} that is backed by the service registry. */
 final class RegistryDiscoveryClient implements DiscoveryClient {
 
-    private final FollowedServices services;
+    private final DiscoveryViewCache services;
 
-    RegistryDiscoveryClient(FollowedServices services) {
+    RegistryDiscoveryClient(DiscoveryViewCache services) {
         this.services = services;
     }
 

@@ -17,12 +17,12 @@ import org.springframework.beans.factory.ObjectProvider;
  * registration was rejected or fenced. An unreachable registry is UNKNOWN, which keeps the application in service, because calls continue
  * with the last known instances.
  */
-record RegistryHealth(RegistryClient client, ObjectProvider<Registrations> registrations) {
+record RegistryHealth(RegistryClient client, ObjectProvider<LocalRegistrations> registrations) {
 
     /** A health status with details, independent of the Spring Boot version. */
-    record Answer(String status, Map<String, Object> details) {}
+    record Result(String status, Map<String, Object> details) {}
 
-    Answer answer() {
+    Result check() {
         ClientStats.Views views = client.stats().views();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("followedServices", views.following());
@@ -40,10 +40,10 @@ record RegistryHealth(RegistryClient client, ObjectProvider<Registrations> regis
                 || states.stream()
                         .anyMatch(state -> state instanceof RegistrationState.Rejected
                                 || state instanceof RegistrationState.Fenced)) {
-            return new Answer("DOWN", details);
+            return new Result("DOWN", details);
         }
-        boolean heard =
+        boolean connected =
                 states.stream().allMatch(RegistrationState.Registered.class::isInstance) && views.connecting() == 0;
-        return new Answer(heard ? "UP" : "UNKNOWN", details);
+        return new Result(connected ? "UP" : "UNKNOWN", details);
     }
 }

@@ -9,9 +9,9 @@ import reactor.core.scheduler.Schedulers;
 /** The non-blocking Spring Cloud {@link ReactiveDiscoveryClient} that is backed by the service registry. */
 final class RegistryReactiveDiscoveryClient implements ReactiveDiscoveryClient {
 
-    private final FollowedServices services;
+    private final DiscoveryViewCache services;
 
-    RegistryReactiveDiscoveryClient(FollowedServices services) {
+    RegistryReactiveDiscoveryClient(DiscoveryViewCache services) {
         this.services = services;
     }
 

@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Auto-configuration for the application's shared {@link RegistryClient} and its metrics. */
+/** Auto-configuration for the application's shared {@code RegistryClient} and its metrics. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "serviceregistry.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ServiceRegistryProperties.class)
@@ -27,7 +27,7 @@ class ServiceRegistryAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     RegistryClient registryClient(ServiceRegistryProperties properties) {
-        return ConfiguredClient.of(properties);
+        return RegistryClientFactory.create(properties);
     }
 
     /** Provides the client's meter binder, which Spring Boot binds to the application's meter registry. */

@@ -41,9 +41,9 @@ record ServiceRegistryProperties(
         @Nullable Path tokenFile,
 
         @DefaultValue("default") String namespace,
-        @DefaultValue Registering registration,
-        @DefaultValue Self instance,
-        @DefaultValue Finding discovery) {
+        @DefaultValue RegistrationProperties registration,
+        @DefaultValue InstanceProperties instance,
+        @DefaultValue DiscoveryProperties discovery) {
     /** Returns a description that omits the secret token. */
     @Override
     public String toString() {
@@ -63,7 +63,7 @@ record ServiceRegistryProperties(
      * @param healthInterval Interval between Actuator health checks.
      * @param healthTimeout Time after which an unfinished health check counts as DOWN.
      */
-    record Registering(
+    record RegistrationProperties(
             @DefaultValue("true") boolean enabled,
             @DurationUnit(ChronoUnit.SECONDS) @Nullable Duration requiredWithin,
 
@@ -96,7 +96,7 @@ record ServiceRegistryProperties(
      * @param ttl Time to live of the lease (1s to 24h). If the registry receives no heartbeat for this long, callers stop using the
      *     instance.
      */
-    record Self(
+    record InstanceProperties(
             @Nullable String id,
             @Nullable String host,
             @Nullable Integer port,
@@ -119,7 +119,7 @@ record ServiceRegistryProperties(
      * @param heartbeatInterval Interval between Spring Cloud heartbeat events, which make gateways check for new services. Set to 0 to
      *     disable them.
      */
-    record Finding(
+    record DiscoveryProperties(
             @DefaultValue("true") boolean enabled,
             @Nullable Path cacheDirectory,
 

@@ -24,13 +24,13 @@ final class SpringCloudDefaults implements ApplicationContextInitializer<Configu
     /**
      * The properties that enable discovery through the registry. If any is false, another source supplies instances and may need the cache.
      */
-    static final List<String> SWITCHES =
+    static final List<String> ENABLE_PROPERTIES =
             List.of("serviceregistry.enabled", "serviceregistry.discovery.enabled", "spring.cloud.discovery.enabled");
 
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         ConfigurableEnvironment environment = context.getEnvironment();
-        if (SWITCHES.stream().allMatch(each -> environment.getProperty(each, Boolean.class, true))) {
+        if (ENABLE_PROPERTIES.stream().allMatch(each -> environment.getProperty(each, Boolean.class, true))) {
             Map<String, Object> defaults = new HashMap<>(Map.of(CACHE, "false", LISTING_HEALTH, "false"));
             String zone = Binder.get(environment)
                     .bind("serviceregistry.instance.zone", String.class)

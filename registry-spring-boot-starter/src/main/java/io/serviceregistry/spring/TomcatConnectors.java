@@ -1,6 +1,6 @@
 package io.serviceregistry.spring;
 
-import io.serviceregistry.spring.ApplicationServers.Listener;
+import io.serviceregistry.spring.ApplicationServers.ListenAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,8 +20,8 @@ final class TomcatConnectors {
     private TomcatConnectors() {}
 
     /** Returns the HTTP connector with the lowest port, and prefers those that other machines can reach. */
-    static Optional<Listener> find(MBeanServer beans) {
-        List<Listener> listeners = new ArrayList<>();
+    static Optional<ListenAddress> find(MBeanServer beans) {
+        List<ListenAddress> listeners = new ArrayList<>();
         try {
             for (ObjectName name : beans.queryNames(new ObjectName("*:type=Connector,*"), null)) {
                 String protocol = String.valueOf(beans.getAttribute(name, "protocol"));
@@ -29,7 +29,7 @@ final class TomcatConnectors {
                         ? bound
                         : (Integer) beans.getAttribute(name, "port");
                 if (port > 0 && !protocol.toLowerCase(Locale.ROOT).contains("ajp")) {
-                    listeners.add(new Listener(
+                    listeners.add(new ListenAddress(
                             port,
                             Boolean.TRUE.equals(beans.getAttribute(name, "SSLEnabled")) ? "https" : "http",
                             beans.getAttribute(name, "address") instanceof InetAddress address ? address : null));
@@ -40,10 +40,10 @@ final class TomcatConnectors {
             return Optional.empty();
         }
         return listeners.stream()
-                .min(Comparator.comparing(TomcatConnectors::isLoopback).thenComparing(Listener::port));
+                .min(Comparator.comparing(TomcatConnectors::isLoopback).thenComparing(ListenAddress::port));
     }
 
-    private static boolean isLoopback(Listener listener) {
+    private static boolean isLoopback(ListenAddress listener) {
         return listener.address() != null && listener.address().isLoopbackAddress();
     }
 }

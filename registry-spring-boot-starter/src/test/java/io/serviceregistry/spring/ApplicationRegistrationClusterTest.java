@@ -27,21 +27,21 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 /** Tests the statuses that the registry receives during the lifecycle of a Spring application. */
 @ServiceRegistryTest
 class ApplicationRegistrationClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Test
-    void anApplicationThatClosesIsDrainingUntilItIsGone(EmbeddedRegistry registry) {
-        List<EffectiveStatus> heard = new CopyOnWriteArrayList<>();
+    void aClosingApplicationDrainsUntilItDeregisters(EmbeddedRegistry registry) {
+        List<EffectiveStatus> observed = new CopyOnWriteArrayList<>();
         WatchListener listener = new WatchListener() {
             @Override
             public void changed(InstanceChanges changes, WatchedInstances current) {
-                current.all().forEach(instance -> heard.add(instance.status()));
+                current.all().forEach(instance -> observed.add(instance.status()));
             }
         };
         try (var client = RegistryClient.builder().addresses(registry.address()).build();
                 var watch = client.watch(WatchQuery.of("closing").withFilter(InstanceFilter.ALL), listener)) {
-            watch.awaitSynced(PATIENCE);
-            try (var application = Applications.start(
+            watch.awaitSynced(TIMEOUT);
+            try (var application = TestApplications.start(
                     PaymentApplication.class,
                     "closing",
                     registry.address(),
@@ -49,46 +49,46 @@ class ApplicationRegistrationClusterTest {
                     "management.server.address=127.0.0.1",
                     "spring.main.lazy-initialization=true")) {
                 application.getBean(ContextRefresher.class).refresh();
-                awaitHealthy(client, "closing", "127.0.0.1:" + Applications.port(application));
+                awaitHealthy(client, "closing", "127.0.0.1:" + TestApplications.port(application));
             }
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 assertThat(watch.current().all()).isEmpty();
-                assertThat(heard).contains(EffectiveStatus.DRAINING);
+                assertThat(observed).contains(EffectiveStatus.DRAINING);
             });
-            assertThat(heard).endsWith(EffectiveStatus.DRAINING);
+            assertThat(observed).endsWith(EffectiveStatus.DRAINING);
         }
     }
 
     @Test
     void aStoppedApplicationIsNotFoundUntilItIsStartedAgain(EmbeddedRegistry registry) {
-        try (var application = Applications.start(
+        try (var application = TestApplications.start(
                 PaymentApplication.class, "stopping", registry.address(), "serviceregistry.registration.drain=0s")) {
             RegistryClient client = application.getBean(RegistryClient.class);
-            awaitHealthy(client, "stopping", "127.0.0.1:" + Applications.port(application));
+            awaitHealthy(client, "stopping", "127.0.0.1:" + TestApplications.port(application));
             application.stop();
             awaitHealthy(client, "stopping");
             application.start();
-            awaitHealthy(client, "stopping", "127.0.0.1:" + Applications.port(application));
+            awaitHealthy(client, "stopping", "127.0.0.1:" + TestApplications.port(application));
         }
     }
 
     @Test
     @Timeout(300)
-    void whoeverSaysReadyAgainDoesNotWaitForTheRegistry() {
+    void laterReadinessEventsDoNotWaitForTheRegistry() {
         EmbeddedRegistry registry = EmbeddedRegistry.start();
-        try (var application = Applications.start(
+        try (var application = TestApplications.start(
                 PaymentApplication.class,
                 "payment",
                 registry.address(),
                 "serviceregistry.registration.enabled=false")) {
-            var registrations =
-                    new Registrations(application.getBean(RegistryClient.class), Duration.ZERO, Duration.ofDays(1));
-            var patient = new ApplicationStatus(registrations, () -> {}, application);
+            var registrations = new LocalRegistrations(
+                    application.getBean(RegistryClient.class), Duration.ZERO, Duration.ofDays(1));
+            var reporter = new ApplicationStatusReporter(registrations, () -> {}, application);
             var registration = registrations.register(InstanceSpec.of("payment", "p1", "http://127.0.0.1:1"));
-            patient.report(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
+            reporter.report(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
             registry.close();
-            patient.report(new AvailabilityChangeEvent<>(this, ReadinessState.REFUSING_TRAFFIC));
-            patient.report(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
+            reporter.report(new AvailabilityChangeEvent<>(this, ReadinessState.REFUSING_TRAFFIC));
+            reporter.report(new AvailabilityChangeEvent<>(this, ReadinessState.ACCEPTING_TRAFFIC));
             assertThat(registration.state().isFinal()).isFalse();
         } finally {
             registry.close();
@@ -96,7 +96,7 @@ class ApplicationRegistrationClusterTest {
     }
 
     private static void awaitHealthy(RegistryClient client, String service, String... ids) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(
                                 client.discover(ServiceQuery.of(service)).instances())

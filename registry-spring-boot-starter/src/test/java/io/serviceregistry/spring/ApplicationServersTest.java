@@ -26,7 +26,7 @@ class ApplicationServersTest {
             assertThat(servers.findGrpc()).isEmpty();
 
             context.publishEvent(new GrpcServerStartedEvent(server));
-            assertThat(servers.findGrpc().map(ApplicationServers.Listener::port))
+            assertThat(servers.findGrpc().map(ApplicationServers.ListenAddress::port))
                     .contains(server.getPort());
         } finally {
             server.shutdownNow();

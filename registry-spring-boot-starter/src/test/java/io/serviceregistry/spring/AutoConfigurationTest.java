@@ -39,7 +39,7 @@ class AutoConfigurationTest {
                     HealthOfBoot4.class));
 
     @Test
-    void allPartsAreThereByDefault() {
+    void createsAllBeansByDefault() {
         application.run(context -> assertThat(context)
                 .hasSingleBean(RegistryClient.class)
                 .hasSingleBean(RegistryClientMetrics.class)
@@ -53,7 +53,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void nothingIsThereWhenItIsDisabled() {
+    void createsNoBeansIfDisabled() {
         application
                 .withPropertyValues("serviceregistry.enabled=false")
                 .run(context -> assertThat(context)
@@ -81,7 +81,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void springCloudsOwnSwitchesCountToo() {
+    void honorsSpringCloudsEnabledProperties() {
         application
                 .withPropertyValues(
                         "spring.cloud.discovery.enabled=false",
@@ -93,13 +93,13 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void theLoadBalancerCachesInstancesOnlyWhenItIsTold() {
+    void theLoadBalancerCacheIsOffUnlessEnabled() {
         application.run(context ->
-                assertThat(context.getBean(LoadBalancerCacheManager.class)).isInstanceOf(NothingToCache.class));
+                assertThat(context.getBean(LoadBalancerCacheManager.class)).isInstanceOf(NoOpLoadBalancerCache.class));
         application
                 .withPropertyValues("spring.cloud.loadbalancer.cache.enabled=true")
                 .run(context -> assertThat(context.getBean(LoadBalancerCacheManager.class))
-                        .isNotInstanceOf(NothingToCache.class));
+                        .isNotInstanceOf(NoOpLoadBalancerCache.class));
     }
 
     @Test
@@ -107,7 +107,7 @@ class AutoConfigurationTest {
         application
                 .withPropertyValues("serviceregistry.discovery.enabled=false")
                 .run(context -> assertThat(context.getBean(LoadBalancerCacheManager.class))
-                        .isNotInstanceOf(NothingToCache.class));
+                        .isNotInstanceOf(NoOpLoadBalancerCache.class));
     }
 
     @Test
@@ -122,7 +122,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void theLoadBalancerKnowsTheZoneOfTheApplication() {
+    void theLoadBalancerZoneDefaultsToTheInstanceZone() {
         application
                 .withPropertyValues("serviceregistry.instance.zone=eu-1")
                 .run(context -> assertThat(context.getEnvironment().getProperty("spring.cloud.loadbalancer.zone"))
@@ -131,11 +131,13 @@ class AutoConfigurationTest {
 
     @Test
     void heartbeatsRunUnlessTheirIntervalIsZero() {
-        application.run(context ->
-                assertThat(context.getBean(Heartbeats.class).isRunning()).isTrue());
+        application.run(
+                context -> assertThat(context.getBean(HeartbeatPublisher.class).isRunning())
+                        .isTrue());
         application
                 .withPropertyValues("serviceregistry.discovery.heartbeat-interval=0")
-                .run(context -> assertThat(context.getBean(Heartbeats.class).isRunning())
+                .run(context -> assertThat(
+                                context.getBean(HeartbeatPublisher.class).isRunning())
                         .isFalse());
     }
 
@@ -167,8 +169,9 @@ class AutoConfigurationTest {
                 .withBean("servletContext", MockServletContext.class)
                 .withPropertyValues(
                         "serviceregistry.instance.port=443", "serviceregistry.registration.required-within=1")
-                .run(context ->
-                        assertThat(context.getBean(Registrations.class).all()).isEmpty());
+                .run(context -> assertThat(
+                                context.getBean(LocalRegistrations.class).all())
+                        .isEmpty());
     }
 
     @Test
@@ -184,7 +187,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void rootsThatAreNotThereAreNamedWithTheirProperty() {
+    void reportsAMissingCaFileByProperty() {
         application
                 .withPropertyValues("serviceregistry.ca=/nowhere/ca.pem")
                 .run(context -> assertThat(context)
@@ -195,7 +198,7 @@ class AutoConfigurationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"serviceregistry.token-file", "serviceregistry.cert", "serviceregistry.key"})
-    void credentialsOfNoUseAreNamedWithTheirProperty(String property) {
+    void reportsUnusableCredentialsByProperty(String property) {
         application
                 .withPropertyValues(property + "=/nowhere")
                 .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(property));
@@ -211,7 +214,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void anAddressThatIsNoneIsNamedWithItsProperty() {
+    void reportsAnInvalidAddressByProperty() {
         application
                 .withPropertyValues("serviceregistry.addresses=registry-1:7401, http://registry-2")
                 .run(context -> assertThat(context)

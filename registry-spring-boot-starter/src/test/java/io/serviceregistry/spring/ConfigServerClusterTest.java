@@ -33,7 +33,7 @@ class ConfigServerClusterTest {
         try (var client = RegistryClient.builder().addresses(registry.address()).build();
                 var registered = client.keepRegistered(instance(first))) {
             registered.awaitRegistered(Duration.ofMinutes(1));
-            try (var application = Applications.start(
+            try (var application = TestApplications.start(
                     PaymentApplication.class,
                     "configured",
                     registry.address(),
@@ -46,7 +46,7 @@ class ConfigServerClusterTest {
                     "serviceregistry.instance.port=${remote.port}")) {
                 assertThat(application.getEnvironment().getProperty("remote.name"))
                         .isEqualTo("first");
-                assertThat(Applications.awaitInstance(client, "configured")
+                assertThat(TestApplications.awaitInstance(client, "configured")
                                 .key()
                                 .instanceId())
                         .isEqualTo("127.0.0.1:9000");

@@ -2,7 +2,7 @@ package io.serviceregistry.spring;
 
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 
-class InheritedCasesClusterTest extends SharedCases {
+class InheritedCasesClusterTest extends InheritedCasesBase {
     InheritedCasesClusterTest(EmbeddedRegistry registry) {
         super(registry);
     }

@@ -23,21 +23,21 @@ import org.springframework.context.ConfigurableApplicationContext;
 class PaymentAndOrderClusterTest {
 
     @Test
-    void noCallFailsWhilePaymentIsRestartedOneByOne(EmbeddedRegistry registry) throws Exception {
+    void noCallFailsDuringARollingRestart(EmbeddedRegistry registry) throws Exception {
         ConfigurableApplicationContext first = payment(registry);
         ConfigurableApplicationContext second = payment(registry);
-        try (var order = Applications.start(OrderApplication.class, "order", registry.address())) {
-            awaitKnown(order, second);
-            try (Callers callers = new Callers(order, "/orders/7", "/reactive-orders/7")) {
+        try (var order = TestApplications.start(OrderApplication.class, "order", registry.address())) {
+            awaitDiscovered(order, second);
+            try (ContinuousHttpLoad callers = new ContinuousHttpLoad(order, "/orders/7", "/reactive-orders/7")) {
                 first.close();
                 first = payment(registry);
-                awaitKnown(order, first);
+                awaitDiscovered(order, first);
                 second.close();
                 second = payment(registry);
-                awaitKnown(order, second);
-                int soFar = callers.answers();
+                awaitDiscovered(order, second);
+                int soFar = callers.responses();
                 await().atMost(Duration.ofMinutes(1))
-                        .untilAsserted(() -> assertThat(callers.answers()).isGreaterThan(soFar + 10));
+                        .untilAsserted(() -> assertThat(callers.responses()).isGreaterThan(soFar + 10));
                 assertThat(callers.failures()).isEmpty();
             }
         } finally {
@@ -47,15 +47,15 @@ class PaymentAndOrderClusterTest {
     }
 
     @Test
-    void reactiveApplicationsGoOnWithoutTheRegistry() {
+    void reactiveApplicationsSurviveARegistryOutage() {
         String reactive = "spring.main.web-application-type=reactive";
         EmbeddedRegistry registry = EmbeddedRegistry.start();
-        try (var payment = Applications.start(PaymentApplication.class, "payment", registry.address(), reactive);
-                var order = Applications.start(OrderApplication.class, "order", registry.address(), reactive)) {
-            awaitKnown(order, payment);
+        try (var payment = TestApplications.start(PaymentApplication.class, "payment", registry.address(), reactive);
+                var order = TestApplications.start(OrderApplication.class, "order", registry.address(), reactive)) {
+            awaitDiscovered(order, payment);
             registry.close();
-            assertThat(Applications.get(order, "/reactive-orders/7"))
-                    .isEqualTo("200 7 charged by 127.0.0.1:" + Applications.port(payment));
+            assertThat(TestApplications.get(order, "/reactive-orders/7"))
+                    .isEqualTo("200 7 charged by 127.0.0.1:" + TestApplications.port(payment));
         } finally {
             registry.close();
         }
@@ -63,16 +63,16 @@ class PaymentAndOrderClusterTest {
 
     @Test
     void anApplicationStartsWithoutTheRegistryUnlessItIsRequired() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            String nobody = "127.0.0.1:" + silent.getLocalPort();
-            try (var payment = Applications.start(PaymentApplication.class, "payment", nobody)) {
-                assertThat(Applications.get(payment, "/charges/7")).startsWith("200 7 charged by");
-                assertThat(Applications.get(payment, "/actuator/health"))
+        try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String deadAddress = "127.0.0.1:" + unresponsive.getLocalPort();
+            try (var payment = TestApplications.start(PaymentApplication.class, "payment", deadAddress)) {
+                assertThat(TestApplications.get(payment, "/charges/7")).startsWith("200 7 charged by");
+                assertThat(TestApplications.get(payment, "/actuator/health"))
                         .startsWith("200 ")
                         .contains("\"status\":\"UP\"");
             }
             String required = "serviceregistry.registration.required-within=100ms";
-            assertThatThrownBy(() -> Applications.start(PaymentApplication.class, "payment", nobody, required))
+            assertThatThrownBy(() -> TestApplications.start(PaymentApplication.class, "payment", deadAddress, required))
                     .hasMessageContaining("serviceregistry.registration.required-within")
                     .hasMessageContaining("is not registered after 100 ms");
         }
@@ -80,11 +80,11 @@ class PaymentAndOrderClusterTest {
 
     @Test
     void fixedInstancesAreFoundWithoutTheRegistry() throws IOException {
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-                var order = Applications.start(
+        try (ServerSocket unresponsive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                var order = TestApplications.start(
                         OrderApplication.class,
                         "order",
-                        "127.0.0.1:" + silent.getLocalPort(),
+                        "127.0.0.1:" + unresponsive.getLocalPort(),
                         "serviceregistry.registration.enabled=false",
                         "spring.cloud.discovery.client.simple.instances.bank[0].uri=http://bank.example:80")) {
             assertThat(order.getBean(DiscoveryClient.class).getInstances("bank"))
@@ -97,16 +97,16 @@ class PaymentAndOrderClusterTest {
     }
 
     private static ConfigurableApplicationContext payment(EmbeddedRegistry registry) {
-        return Applications.start(PaymentApplication.class, "payment", registry.address());
+        return TestApplications.start(PaymentApplication.class, "payment", registry.address());
     }
 
     /** Waits until the caller has discovered the given instance, as a rolling restart does before it continues. */
-    private static void awaitKnown(ConfigurableApplicationContext caller, ConfigurableApplicationContext called) {
+    private static void awaitDiscovered(ConfigurableApplicationContext caller, ConfigurableApplicationContext called) {
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions() // the first lookup may time out
                 .untilAsserted(
                         () -> assertThat(caller.getBean(DiscoveryClient.class).getInstances("payment"))
                                 .extracting(ServiceInstance::getPort)
-                                .contains(Applications.port(called)));
+                                .contains(TestApplications.port(called)));
     }
 }

@@ -60,7 +60,7 @@ class ServerKindsClusterTest {
         try (var client = RegistryClient.builder().addresses(registry.address()).build()) {
             try {
                 tomcat.start();
-                assertThat(Applications.awaitInstance(client, "war").spec().endpoints())
+                assertThat(TestApplications.awaitInstance(client, "war").spec().endpoints())
                         .containsExactly(
                                 new Endpoint("http", "http://127.0.0.1:" + port),
                                 new Endpoint("management", "http://127.0.0.1:" + port + "/shop/actuator"));
@@ -68,24 +68,24 @@ class ServerKindsClusterTest {
                 tomcat.stop();
                 tomcat.destroy();
             }
-            Applications.awaitStatuses(client, "war");
+            TestApplications.awaitStatuses(client, "war");
         }
     }
 
     @Test
     void aGrpcServerIsRegisteredAtItsPortAlsoAfterARestart(EmbeddedRegistry registry) {
         try (var application =
-                Applications.start(GrpcApplication.class, "grpc", registry.address(), NO_WEB, NO_DRAIN)) {
+                TestApplications.start(GrpcApplication.class, "grpc", registry.address(), NO_WEB, NO_DRAIN)) {
             RegistryClient client = application.getBean(RegistryClient.class);
             GrpcLifecycle grpc = application.getBean(GrpcLifecycle.class);
-            assertThat(Applications.awaitInstance(client, "grpc").spec().endpoints())
+            assertThat(TestApplications.awaitInstance(client, "grpc").spec().endpoints())
                     .containsExactly(new Endpoint("grpc", "grpc://127.0.0.1:" + grpc.server.getPort()));
 
             application.stop();
-            Applications.awaitStatuses(client, "grpc");
+            TestApplications.awaitStatuses(client, "grpc");
             application.start();
 
-            assertThat(Applications.awaitInstance(client, "grpc").spec().endpoints())
+            assertThat(TestApplications.awaitInstance(client, "grpc").spec().endpoints())
                     .containsExactly(new Endpoint("grpc", "grpc://127.0.0.1:" + grpc.server.getPort()));
         }
     }
@@ -94,8 +94,8 @@ class ServerKindsClusterTest {
     void anApplicationWithoutAPortCannotMeetRequiredWithin(EmbeddedRegistry registry) {
         String required = "serviceregistry.registration.required-within=1m";
 
-        assertThatThrownBy(
-                        () -> Applications.start(PaymentApplication.class, "job", registry.address(), NO_WEB, required))
+        assertThatThrownBy(() ->
+                        TestApplications.start(PaymentApplication.class, "job", registry.address(), NO_WEB, required))
                 .hasMessageContainingAll("required-within", "serviceregistry.instance.port");
     }
 

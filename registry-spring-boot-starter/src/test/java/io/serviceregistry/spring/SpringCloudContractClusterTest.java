@@ -3,7 +3,7 @@ package io.serviceregistry.spring;
 import static io.serviceregistry.client.EffectiveStatus.DOWN;
 import static io.serviceregistry.client.EffectiveStatus.OUT_OF_SERVICE;
 import static io.serviceregistry.client.EffectiveStatus.UP;
-import static io.serviceregistry.spring.Applications.awaitStatuses;
+import static io.serviceregistry.spring.TestApplications.awaitStatuses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -42,7 +42,7 @@ class SpringCloudContractClusterTest {
     void theStatusFollowsActuatorHealthAndTheServiceRegistryEndpoint(EmbeddedRegistry registry, @TempDir Path directory)
             throws IOException {
         Path disk = directory.resolve("disk"); // the disk space indicator is DOWN while this is missing
-        try (var application = Applications.start(
+        try (var application = TestApplications.start(
                 Recorder.class,
                 "shop",
                 registry.address(),
@@ -58,13 +58,13 @@ class SpringCloudContractClusterTest {
             awaitStatuses(client, "shop", UP);
 
             String endpoint = "/actuator/serviceregistry";
-            assertThat(Applications.post(application, endpoint, "{\"status\": \"OUT_OF_SERVICE\"}"))
+            assertThat(TestApplications.post(application, endpoint, "{\"status\": \"OUT_OF_SERVICE\"}"))
                     .startsWith("20");
             awaitStatuses(client, "shop", OUT_OF_SERVICE);
-            assertThat(Applications.get(application, endpoint)).isEqualTo("200 OUT_OF_SERVICE");
+            assertThat(TestApplications.get(application, endpoint)).isEqualTo("200 OUT_OF_SERVICE");
 
             Files.delete(disk);
-            Applications.post(application, endpoint, "{\"status\": \"up\"}");
+            TestApplications.post(application, endpoint, "{\"status\": \"up\"}");
             awaitStatuses(client, "shop", DOWN);
         }
     }
@@ -72,7 +72,7 @@ class SpringCloudContractClusterTest {
     @Test
     void eventsAndCallbacksComeInSpringCloudsOrder(EmbeddedRegistry registry) {
         Recorder recorder;
-        try (var application = Applications.start(
+        try (var application = TestApplications.start(
                 Recorder.class,
                 "events",
                 registry.address(),
@@ -84,7 +84,7 @@ class SpringCloudContractClusterTest {
                 "management.endpoints.web.base-path=/manage")) {
             recorder = application.getBean(Recorder.class);
             Registration own = application.getBean(Registration.class);
-            assertThat(own.getUri()).hasToString("http://127.0.0.1:" + Applications.port(application));
+            assertThat(own.getUri()).hasToString("http://127.0.0.1:" + TestApplications.port(application));
             String managementPort = application.getEnvironment().getProperty("local.management.port");
 
             await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
@@ -106,9 +106,9 @@ class SpringCloudContractClusterTest {
     }
 
     @Test
-    void anApplicationRegistersItselfAndOthersByHand(EmbeddedRegistry registry) {
+    void supportsManualRegistration(EmbeddedRegistry registry) {
         try (var client = RegistryClient.builder().addresses(registry.address()).build()) {
-            try (var application = Applications.start(
+            try (var application = TestApplications.start(
                     Recorder.class,
                     "manual",
                     registry.address(),
@@ -123,7 +123,7 @@ class SpringCloudContractClusterTest {
                 services.register(own);
                 services.register(new Sidecar());
                 awaitStatuses(client, "manual", UP);
-                assertThat(Applications.awaitInstance(client, "sidecar")
+                assertThat(TestApplications.awaitInstance(client, "sidecar")
                                 .spec()
                                 .endpoints()
                                 .get(0)
@@ -138,9 +138,9 @@ class SpringCloudContractClusterTest {
     }
 
     @Test
-    void anInstanceThatTheRegistryRejectsStopsTheStart(EmbeddedRegistry registry) {
+    void aRejectedInstanceFailsTheStartup(EmbeddedRegistry registry) {
         try (var client = RegistryClient.builder().addresses(registry.address()).build()) {
-            Registrations registrations = new Registrations(client, Duration.ZERO, Duration.ofMinutes(1));
+            LocalRegistrations registrations = new LocalRegistrations(client, Duration.ZERO, Duration.ofMinutes(1));
             registrations.register(InstanceSpec.of("invalid", "x".repeat(1_000), "http://127.0.0.1:1"));
 
             assertThatThrownBy(registrations::awaitRegistered).isInstanceOf(InvalidFieldException.class);

@@ -2,7 +2,7 @@ package io.serviceregistry.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.spring.ApplicationServers.Listener;
+import io.serviceregistry.spring.ApplicationServers.ListenAddress;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.util.Map;
@@ -25,7 +25,7 @@ class TomcatConnectorsTest {
         connector(Map.of("protocol", "HTTP/1.1", "port", 8080, "address", InetAddress.getLoopbackAddress()));
         connector(Map.of("protocol", "HTTP/1.1", "port", 0, "localPort", 8443, "SSLEnabled", true));
 
-        assertThat(TomcatConnectors.find(beans)).contains(new Listener(8443, "https", null));
+        assertThat(TomcatConnectors.find(beans)).contains(new ListenAddress(8443, "https", null));
     }
 
     private void connector(Map<String, Object> attributes) throws JMException {

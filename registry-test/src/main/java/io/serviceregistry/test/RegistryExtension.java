@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * A JUnit extension that starts a registry for a test class and injects it into parameters of type {@link EmbeddedRegistry}.
+ * A JUnit extension that starts a registry for a test class and injects it into parameters of type {@code EmbeddedRegistry}.
  *
  * <p>The registry stops after all after-all callbacks have run, because Spring closes the application in one of them.
  */
@@ -21,7 +21,7 @@ final class RegistryExtension implements BeforeAllCallback, ParameterResolver {
 
     /** Stops the registry. Implements the deprecated interface because JUnit 5.12, which Spring Boot 3 uses, closes no other type. */
     @SuppressWarnings("deprecation")
-    private record Closing(Class<?> testClass, boolean borrowed) implements ExtensionContext.Store.CloseableResource {
+    private record Cleanup(Class<?> testClass, boolean borrowed) implements ExtensionContext.Store.CloseableResource {
         @Override
         public void close() {
             EmbeddedRegistry registry = RUNNING.remove(testClass);
@@ -38,15 +38,15 @@ final class RegistryExtension implements BeforeAllCallback, ParameterResolver {
 
     /** Returns the outermost class of a nested test. A static nested class counts as a separate test class. */
     static Class<?> outermost(Class<?> testClass) {
-        Class<?> around = testClass.getEnclosingClass();
-        return around == null || Modifier.isStatic(testClass.getModifiers()) ? testClass : outermost(around);
+        Class<?> enclosing = testClass.getEnclosingClass();
+        return enclosing == null || Modifier.isStatic(testClass.getModifiers()) ? testClass : outermost(enclosing);
     }
 
     @Override
     public void beforeAll(ExtensionContext context) {
         Class<?> testClass = outermost(context.getRequiredTestClass());
         context.getStore(Namespace.create(RegistryExtension.class))
-                .getOrComputeIfAbsent(testClass, unused -> new Closing(testClass, borrow(testClass, context)));
+                .getOrComputeIfAbsent(testClass, unused -> new Cleanup(testClass, borrow(testClass, context)));
         registryOf(testClass);
     }
 
@@ -54,7 +54,7 @@ final class RegistryExtension implements BeforeAllCallback, ParameterResolver {
     private static boolean borrow(Class<?> declaring, ExtensionContext context) {
         return context.getParent()
                 .flatMap(ExtensionContext::getTestClass)
-                .map(around -> RUNNING.get(outermost(around)))
+                .map(enclosing -> RUNNING.get(outermost(enclosing)))
                 .map(registry -> RUNNING.putIfAbsent(declaring, registry) == null)
                 .orElse(false);
     }

@@ -31,6 +31,6 @@ import org.springframework.test.context.ContextCustomizerFactories;
 @Documented
 @Inherited
 @ExtendWith(RegistryExtension.class)
-@ContextCustomizerFactories(SpringAddress.class)
+@ContextCustomizerFactories(RegistryContextCustomizerFactory.class)
 @DirtiesContext
 public @interface ServiceRegistryTest {}

@@ -25,26 +25,27 @@ public class NodeProcesses implements AutoCloseable {
 
     private final String clusterId;
     private final Path directory;
-    private final NodeJava java;
-    private final Site site;
-    private final List<Member> members = new ArrayList<>();
+    private final NodeJvmCommand java;
+    private final NodeEnvironment environment;
+    private final List<MemberAddresses> members = new ArrayList<>();
     private final List<UnaryOperator<String>> settings = new ArrayList<>();
     private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
 
     /** Allocates the ids and ports of a cluster without starting it. */
-    protected NodeProcesses(String clusterId, int nodes, Path directory, NodeJava java, Site site) {
+    protected NodeProcesses(
+            String clusterId, int nodes, Path directory, NodeJvmCommand java, NodeEnvironment environment) {
         this.clusterId = clusterId;
         this.directory = directory;
         this.java = java;
-        this.site = site;
+        this.environment = environment;
         for (int i = 0; i < nodes; i++) {
-            plan();
+            addMember();
         }
     }
 
     /** Returns a cluster for a test, with its ids and ports allocated but no node started. */
-    public static NodeProcesses planned(int nodes, Path directory, Site site) {
-        return new NodeProcesses("test", nodes, directory.toAbsolutePath(), NodeJava.forTests(), site);
+    public static NodeProcesses planned(int nodes, Path directory, NodeEnvironment environment) {
+        return new NodeProcesses("test", nodes, directory.toAbsolutePath(), NodeJvmCommand.forTests(), environment);
     }
 
     /** Starts a cluster for a test on 127.0.0.1 and waits until it listens. */
@@ -54,15 +55,15 @@ public class NodeProcesses implements AutoCloseable {
 
     /** Like {@link #started(int, Path)}, with additional YAML sections in each node's configuration. */
     public static NodeProcesses started(int nodes, Path directory, String settings) {
-        return planned(nodes, directory, Site.LOOPBACK)
+        return planned(nodes, directory, NodeEnvironment.LOOPBACK)
                 .withSettings(id -> settings)
                 .startAndAwait();
     }
 
     /** Adds a member to the configuration of nodes that start from now on, and returns its id. Does not start it. */
-    public final String plan() {
+    public final String addMember() {
         String id = "n" + (members.size() + 1);
-        members.add(Member.of(id, site.host(id), FreePorts.find(3)));
+        members.add(MemberAddresses.of(id, environment.host(id), PortAllocator.find(3)));
         return id;
     }
 
@@ -75,7 +76,7 @@ public class NodeProcesses implements AutoCloseable {
     /** Enables HTTP on the first {@code nodes} nodes. */
     public final NodeProcesses withHttp(int nodes) {
         members.subList(0, nodes)
-                .replaceAll(member -> member.withHttpPort(FreePorts.find(1).get(0)));
+                .replaceAll(member -> member.withHttpPort(PortAllocator.find(1).get(0)));
         return this;
     }
 
@@ -86,16 +87,16 @@ public class NodeProcesses implements AutoCloseable {
     }
 
     public final List<String> ids() {
-        return members.stream().map(Member::id).toList();
+        return members.stream().map(MemberAddresses::id).toList();
     }
 
-    public final Member member(String id) {
+    public final MemberAddresses member(String id) {
         return members.get(ids().indexOf(id));
     }
 
     /** Returns the gRPC addresses on which the nodes listen, in the order of {@link #ids}. */
     public final List<String> addresses() {
-        return members.stream().map(Member::grpc).toList();
+        return members.stream().map(MemberAddresses::grpc).toList();
     }
 
     public final String address(String id) {
@@ -106,7 +107,7 @@ public class NodeProcesses implements AutoCloseable {
     public final List<String> httpAddresses() {
         return members.stream()
                 .filter(member -> member.httpPort() != 0)
-                .map(Member::http)
+                .map(MemberAddresses::http)
                 .toList();
     }
 
@@ -128,8 +129,8 @@ public class NodeProcesses implements AutoCloseable {
         try {
             start();
             long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
-            for (Member member : members) {
-                while (!listens(member)) {
+            for (MemberAddresses member : members) {
+                while (!isListening(member)) {
                     ids().forEach(this::requireRunning);
                     if (System.nanoTime() - deadlineNanos >= 0) {
                         throw new IllegalStateException(member.id() + " is not listening: " + log(member.id()));
@@ -151,7 +152,7 @@ public class NodeProcesses implements AutoCloseable {
 
     /** Exports the Raft log of a stopped node to a file. Returns the exit code. */
     public final int exportLog(String id, Path file) {
-        return run(id, java.asShipped(), "--export-log", file.toString()).awaitExit();
+        return run(id, java.withDefaultMain(), "--export-log", file.toString()).awaitExit();
     }
 
     /** Returns the most recently started process of a node. */
@@ -201,7 +202,7 @@ public class NodeProcesses implements AutoCloseable {
                 processes.values().stream().filter(ServerProcess::isAlive).toList());
     }
 
-    private ServerProcess run(String id, NodeJava program, String... arguments) {
+    private ServerProcess run(String id, NodeJvmCommand program, String... arguments) {
         StringBuilder yaml = new StringBuilder(member(id).yaml(clusterId, members, dataDirectory(id)));
         settings.forEach(sections -> yaml.append(sections.apply(id)).append('\n'));
         Path config = directory.resolve(id + ".yaml");
@@ -213,7 +214,7 @@ public class NodeProcesses implements AutoCloseable {
         }
         List<String> command = new ArrayList<>(program.command("--config", config.toString()));
         command.addAll(List.of(arguments));
-        processes.put(id, ServerProcess.start(id, site.command(id, command), directory, logFile(id)));
+        processes.put(id, ServerProcess.start(id, environment.command(id, command), directory, logFile(id)));
         return process(id);
     }
 
@@ -223,7 +224,7 @@ public class NodeProcesses implements AutoCloseable {
         });
     }
 
-    private static boolean listens(Member member) {
+    private static boolean isListening(MemberAddresses member) {
         return accepts(member.host(), member.grpcPort())
                 && (member.httpPort() == 0 || accepts(member.host(), member.httpPort()));
     }

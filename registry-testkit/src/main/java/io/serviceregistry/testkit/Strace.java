@@ -35,7 +35,7 @@ public final class Strace implements AutoCloseable {
     }
 
     /** Runs a trial trace. Returns the reason if it fails, or empty if tracing works on this machine. */
-    public static Optional<String> missing() {
+    public static Optional<String> unavailableReason() {
         try {
             SystemCommand.run("strace -f -o /dev/null -e trace=fdatasync true");
             return Optional.empty();

@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.cluster;
 
-import io.serviceregistry.bench.load.Credentials;
+import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.ArrayList;
@@ -15,16 +15,16 @@ import java.util.concurrent.locks.LockSupport;
 public record ClusterRoles(List<Node> nodes) {
 
     /** A node's id, its client address, and whether it is the leader. */
-    public record Node(String id, String address, boolean leads) {
+    public record Node(String id, String address, boolean isLeader) {
         /** Returns "leader" or "follower". */
         public String role() {
-            return leads ? "leader" : "follower";
+            return isLeader ? "leader" : "follower";
         }
     }
 
     public ClusterRoles {
         nodes = List.copyOf(nodes);
-        long leaders = nodes.stream().filter(Node::leads).count();
+        long leaders = nodes.stream().filter(Node::isLeader).count();
         if (leaders != 1) {
             throw new IllegalArgumentException("nodes: " + leaders + " leaders (expected: 1)");
         }
@@ -32,22 +32,22 @@ public record ClusterRoles(List<Node> nodes) {
 
     /** Polls the nodes until all are ready and exactly one is the leader. */
     public static ClusterRoles await(List<String> addresses) {
-        long deadline = System.nanoTime() + Insisting.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + NodePoller.TIMEOUT.toNanos();
         while (System.nanoTime() - deadline < 0) {
             List<Node> nodes = new ArrayList<>();
             for (String address : addresses) {
-                StatusResponse status = Insisting.untilReady(address, Credentials.NONE);
+                StatusResponse status = NodePoller.untilReady(address, ClientCredentials.NONE);
                 nodes.add(new Node(
                         status.getHeader().getNodeId(),
                         address,
                         status.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER));
             }
-            if (nodes.stream().filter(Node::leads).count() == 1) {
+            if (nodes.stream().filter(Node::isLeader).count() == 1) {
                 return new ClusterRoles(nodes);
             }
-            LockSupport.parkNanos(Insisting.LOOK_AGAIN_NANOS); // an election may be in progress
+            LockSupport.parkNanos(NodePoller.POLL_NANOS); // an election may be in progress
         }
-        throw new IllegalStateException("no single leader within " + Insisting.PATIENCE + " at " + addresses);
+        throw new IllegalStateException("no single leader within " + NodePoller.TIMEOUT + " at " + addresses);
     }
 
     /** Returns the role of the node with this id, or "?" if there is no such node. */

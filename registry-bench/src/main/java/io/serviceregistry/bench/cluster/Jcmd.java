@@ -28,8 +28,8 @@ public final class Jcmd {
 
     /** Runs a full garbage collection, and returns the used heap in bytes. */
     public long heapBytesInUse() {
-        ask("GC.run");
-        return heapBytesInUse(ask("GC.heap_info"));
+        run("GC.run");
+        return heapBytesInUse(run("GC.heap_info"));
     }
 
     /** Parses the used heap from the first line of G1's {@code GC.heap_info} output, whose wording differs between JDK releases. */
@@ -43,25 +43,25 @@ public final class Jcmd {
 
     /** Starts a Java Flight Recorder recording with the JDK's profile settings. */
     public void startRecording() {
-        ask("JFR.start", "name=bench", "settings=profile");
+        run("JFR.start", "name=bench", "settings=profile");
     }
 
     /** Stops the Java Flight Recorder recording and writes it to a file. */
     public void stopRecording(Path file) {
-        ask("JFR.stop", "name=bench", "filename=" + file);
+        run("JFR.stop", "name=bench", "filename=" + file);
     }
 
-    private String ask(String... question) {
+    private String run(String... arguments) {
         List<String> command = new ArrayList<>(List.of(program.toString(), Long.toString(pid)));
-        command.addAll(List.of(question));
+        command.addAll(List.of(arguments));
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
-            String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             if (process.waitFor() != 0) {
-                throw new IllegalStateException(String.join(" ", command) + ": " + answer);
+                throw new IllegalStateException(String.join(" ", command) + ": " + output);
             }
-            return answer;
+            return output;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

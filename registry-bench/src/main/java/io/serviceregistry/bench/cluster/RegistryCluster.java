@@ -1,14 +1,14 @@
 package io.serviceregistry.bench.cluster;
 
-import io.serviceregistry.bench.load.Credentials;
+import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.client.NewMember;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.StatusResponse;
-import io.serviceregistry.testkit.Member;
-import io.serviceregistry.testkit.NodeJava;
+import io.serviceregistry.testkit.MemberAddresses;
+import io.serviceregistry.testkit.NodeEnvironment;
+import io.serviceregistry.testkit.NodeJvmCommand;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.Site;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -25,18 +25,18 @@ public final class RegistryCluster extends NodeProcesses {
 
     private final String clusterId;
     private final Path directory;
-    private final Token load = new Token("load");
-    private Credentials operator = Credentials.NONE;
-    private @Nullable Certificates certificates;
+    private final GeneratedToken load = new GeneratedToken("load");
+    private ClientCredentials operator = ClientCredentials.NONE;
+    private @Nullable ClusterCertificates certificates;
 
     /** Configures a cluster on 127.0.0.1 without starting it. */
-    public RegistryCluster(int nodes, Path directory, NodeJava java, String settings) {
-        this(nodes, directory, java, settings, Site.LOOPBACK);
+    public RegistryCluster(int nodes, Path directory, NodeJvmCommand java, String settings) {
+        this(nodes, directory, java, settings, NodeEnvironment.LOOPBACK);
     }
 
     /** Configures a cluster with the given id on 127.0.0.1 without starting it. */
-    public RegistryCluster(String clusterId, int nodes, Path directory, NodeJava java, String settings) {
-        this(clusterId, nodes, directory, java, settings, Site.LOOPBACK);
+    public RegistryCluster(String clusterId, int nodes, Path directory, NodeJvmCommand java, String settings) {
+        this(clusterId, nodes, directory, java, settings, NodeEnvironment.LOOPBACK);
     }
 
     /**
@@ -44,11 +44,12 @@ public final class RegistryCluster extends NodeProcesses {
      *
      * @param settings additional YAML sections of each node's configuration; may be empty
      */
-    public RegistryCluster(int nodes, Path directory, NodeJava java, String settings, Site site) {
+    public RegistryCluster(int nodes, Path directory, NodeJvmCommand java, String settings, NodeEnvironment site) {
         this(ID, nodes, directory, java, settings, site);
     }
 
-    private RegistryCluster(String clusterId, int nodes, Path directory, NodeJava java, String settings, Site site) {
+    private RegistryCluster(
+            String clusterId, int nodes, Path directory, NodeJvmCommand java, String settings, NodeEnvironment site) {
         super(clusterId, nodes, directory, java, site);
         this.clusterId = clusterId;
         this.directory = directory;
@@ -57,17 +58,17 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Configures all nodes to require TLS. */
     public RegistryCluster withTls(Duration connectionAge) {
-        Certificates files = new Certificates(directory.resolve("tls"));
+        ClusterCertificates files = new ClusterCertificates(directory.resolve("tls"));
         ids().forEach(id -> files.add(clusterId, id, member(id).host()));
         withSettings(id -> files.settings(id, connectionAge));
-        operator = new Credentials(Optional.of(files.forClients()), operator.token());
+        operator = new ClientCredentials(Optional.of(files.clientTrustFile()), operator.token());
         certificates = files;
         return this;
     }
 
-    /** Enables access control. Call {@link #admitLoad} after starting the nodes. */
-    public RegistryCluster withRights() {
-        Token token = new Token("bench");
+    /** Enables access control. Call {@link #authorizeLoad} after starting the nodes. */
+    public RegistryCluster withAccessControl() {
+        GeneratedToken token = new GeneratedToken("bench");
         try {
             Path file = Files.createDirectories(directory).resolve("operators").toAbsolutePath();
             Files.writeString(file, "bench " + token.hash() + '\n');
@@ -75,7 +76,7 @@ public final class RegistryCluster extends NodeProcesses {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        operator = operator.with(token.text());
+        operator = operator.withToken(token.text());
         return this;
     }
 
@@ -101,51 +102,51 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Waits until a node is ready and returns its status. */
     public StatusResponse status(String id) {
-        return Insisting.untilReady(address(id), operator);
+        return NodePoller.untilReady(address(id), operator);
     }
 
     /** Returns the certificates, or empty if TLS is off. */
-    public Optional<Certificates> certificates() {
+    public Optional<ClusterCertificates> certificates() {
         return Optional.ofNullable(certificates);
     }
 
     /** Returns credentials with all permissions. */
-    public Credentials operator() {
+    public ClientCredentials operator() {
         return operator;
     }
 
     /** Returns the credentials of the load generator, which may register and discover. */
-    public Credentials credentials() {
-        return operator.token().isEmpty() ? operator : operator.with(load.text());
+    public ClientCredentials credentials() {
+        return operator.token().isEmpty() ? operator : operator.withToken(load.text());
     }
 
     /** Returns a client builder with the credentials of the load generator. */
     public RegistryClient.Builder client() {
-        return credentials().client().addresses(addresses());
+        return credentials().clientBuilder().addresses(addresses());
     }
 
     /** Grants the load generator its permissions if access control is enabled. */
-    public void admitLoad() {
+    public void authorizeLoad() {
         if (!operator.token().isEmpty()) {
-            admit(load);
+            authorize(load);
         }
     }
 
     /** Permits a token to register and discover. Waits until the cluster's feature level supports grants. */
-    public void admit(Token token) {
-        Insisting.until(
+    public void authorize(GeneratedToken token) {
+        NodePoller.until(
                 addresses().get(0), operator, AccessServiceGrpc.getSetGrantMethod(), token.grant("*"), granted -> true);
     }
 
     /** Returns the request that adds a configured node as a cluster member. */
     public NewMember asMember(String id) {
-        Member member = member(id);
+        MemberAddresses member = member(id);
         return new NewMember(id, member.grpc(), member.peer(), member.raft(), "");
     }
 
     /** Returns the gRPC, peer and Raft addresses of a node. */
-    public List<InetSocketAddress> listens(String id) {
-        Member member = member(id);
+    public List<InetSocketAddress> listenAddresses(String id) {
+        MemberAddresses member = member(id);
         return List.of(
                 new InetSocketAddress(member.host(), member.grpcPort()),
                 new InetSocketAddress(member.host(), member.peerPort()),

@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.load;
 
-import io.serviceregistry.bench.load.Target.Freshness;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ public final class LoadCommand implements Callable<Integer> {
             names = "--consistency",
             defaultValue = "LINEARIZABLE",
             description = "Read consistency, one of: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE}).")
-    private Freshness consistency = Freshness.LINEARIZABLE;
+    private ReadMode consistency = ReadMode.LINEARIZABLE;
 
     @Option(
             names = "--services",
@@ -130,13 +130,13 @@ public final class LoadCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Workload.Size size = new Workload.Size(callers, streams, leasesPerMessage, services, consistency, seed);
-        Phases phases = Phases.ofSeconds(warmUp, seconds);
+        LoadPhases phases = LoadPhases.ofSeconds(warmUp, seconds);
         InstanceNames names = new InstanceNames("load-" + Long.toString(System.currentTimeMillis(), 36));
-        try (Target target = new RegistryTarget(
+        try (LoadTarget target = new RegistryLoadTarget(
                 addresses, credentials(), connections, Duration.ofSeconds(ttlSeconds), Duration.ZERO, seed)) {
-            long[] leases = Population.register(target, names, workload.population(size));
-            List<Caller> all = workload.callers(target, size, names, leases);
-            LoadResult result = rate > 0 ? OpenLoop.run(all, rate, phases) : ClosedLoop.run(all, phases);
+            long[] leases = InstancePreloader.register(target, names, workload.initialInstances(size));
+            List<LoadCaller> all = workload.callers(target, size, names, leases);
+            LoadResult result = rate > 0 ? OpenLoopDriver.run(all, rate, phases) : ClosedLoopDriver.run(all, phases);
             LoadReport report = new LoadReport(workload.name().toLowerCase(Locale.ROOT), result);
             spec.commandLine().getOut().print(json ? report.json() : report.text());
             spec.commandLine().getOut().flush();
@@ -144,7 +144,7 @@ public final class LoadCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Credentials credentials() {
+    private ClientCredentials credentials() {
         if (ca != null && !Files.isRegularFile(ca)) {
             throw new ParameterException(spec.commandLine(), "--ca: " + ca + " is not a file");
         }
@@ -154,7 +154,8 @@ public final class LoadCommand implements Callable<Integer> {
                     "--token-file needs --ca: tokens are sent in plaintext only to loopback addresses");
         }
         try {
-            return new Credentials(Optional.ofNullable(ca), tokenFile == null ? "" : Credentials.tokenIn(tokenFile));
+            return new ClientCredentials(
+                    Optional.ofNullable(ca), tokenFile == null ? "" : ClientCredentials.readToken(tokenFile));
         } catch (IOException e) {
             throw new ParameterException(spec.commandLine(), "--token-file: cannot read " + e.getMessage(), e);
         }

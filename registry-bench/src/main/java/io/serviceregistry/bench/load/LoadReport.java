@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.load;
 
-import io.serviceregistry.bench.report.JsonFile;
-import io.serviceregistry.bench.report.Table;
+import io.serviceregistry.bench.report.JsonResults;
+import io.serviceregistry.bench.report.ResultTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -17,16 +17,17 @@ final class LoadReport {
 
     /** Returns a one-row table, followed by a line for each error reason. */
     String text() {
-        Table table = new Table("workload", "items/s", "calls/s", "p50 ms", "p90", "p99", "p99.9", "max", "errors");
+        ResultTable table =
+                new ResultTable("workload", "items/s", "calls/s", "p50 ms", "p90", "p99", "p99.9", "max", "errors");
         table.row(
                 name,
-                Table.number(result.itemsPerSecond()),
-                Table.number(result.calls() / result.seconds()),
-                Table.number(result.millisAt(50)),
-                Table.number(result.millisAt(90)),
-                Table.number(result.millisAt(99)),
-                Table.number(result.millisAt(99.9)),
-                Table.number(result.maxMillis()),
+                ResultTable.formatNumber(result.itemsPerSecond()),
+                ResultTable.formatNumber(result.calls() / result.seconds()),
+                ResultTable.formatNumber(result.percentileMillis(50)),
+                ResultTable.formatNumber(result.percentileMillis(90)),
+                ResultTable.formatNumber(result.percentileMillis(99)),
+                ResultTable.formatNumber(result.percentileMillis(99.9)),
+                ResultTable.formatNumber(result.maxMillis()),
                 Long.toString(result.failures()));
         StringBuilder text = new StringBuilder(table.toString());
         result.errors()
@@ -49,12 +50,12 @@ final class LoadReport {
         fields.put(
                 "latencyMillis",
                 Map.of(
-                        "p50", result.millisAt(50),
-                        "p90", result.millisAt(90),
-                        "p99", result.millisAt(99),
-                        "p99.9", result.millisAt(99.9),
+                        "p50", result.percentileMillis(50),
+                        "p90", result.percentileMillis(90),
+                        "p99", result.percentileMillis(99),
+                        "p99.9", result.percentileMillis(99.9),
                         "max", result.maxMillis()));
         fields.put("errors", result.errors());
-        return JsonFile.text(fields);
+        return JsonResults.text(fields);
     }
 }

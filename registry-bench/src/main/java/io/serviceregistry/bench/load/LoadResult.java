@@ -27,7 +27,7 @@ public record LoadResult(
     }
 
     /** Returns the latency at a percentile (0 to 100), in milliseconds. */
-    public double millisAt(double percentile) {
+    public double percentileMillis(double percentile) {
         return latencyNanos.getValueAtPercentile(percentile) / NANOS_PER_MILLI;
     }
 

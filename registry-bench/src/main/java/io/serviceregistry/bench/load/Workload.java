@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.load;
 
-import io.serviceregistry.bench.load.Target.Freshness;
-import io.serviceregistry.bench.load.Target.Renewals;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.bench.load.LoadTarget.RenewalStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,10 +29,10 @@ public enum Workload {
      * @param streams the number of renewal streams, which the callers share and which are spread over the connections
      * @param leasesPerMessage the number of leases renewed by one message
      * @param services the number of services to look up
-     * @param freshness the consistency level of lookups
+     * @param readMode the consistency level of lookups
      * @param seed the random seed
      */
-    public record Size(int callers, int streams, int leasesPerMessage, int services, Freshness freshness, long seed) {
+    public record Size(int callers, int streams, int leasesPerMessage, int services, ReadMode readMode, long seed) {
         public Size {
             if (callers < 1 || streams < 1 || leasesPerMessage < 1 || services < 1) {
                 throw new IllegalArgumentException("callers, streams, leasesPerMessage, services: " + callers + ", "
@@ -42,7 +42,7 @@ public enum Workload {
     }
 
     /** Returns the number of instances that must be registered before the callers of this workload start. */
-    public int population(Size size) {
+    public int initialInstances(Size size) {
         int read = size.services() * InstanceNames.PER_SERVICE;
         int renewed = size.callers() * size.leasesPerMessage();
         return switch (this) {
@@ -59,34 +59,34 @@ public enum Workload {
      * @param names the generator that named the initial instances; it also names new registrations
      * @param leases the lease ids of the initial instances
      */
-    public List<Caller> callers(Target target, Size size, InstanceNames names, long[] leases) {
-        List<Renewals> streams = new ArrayList<>();
+    public List<LoadCaller> callers(LoadTarget target, Size size, InstanceNames names, long[] leases) {
+        List<RenewalStream> streams = new ArrayList<>();
         if (this == RENEW || this == MIXED) {
             for (int i = 0; i < Math.min(size.streams(), size.callers()); i++) {
-                streams.add(target.renewals(i));
+                streams.add(target.renewalStream(i));
             }
         }
-        List<Caller> callers = new ArrayList<>();
+        List<LoadCaller> callers = new ArrayList<>();
         for (int i = 0; i < size.callers(); i++) {
             callers.add(caller(target, size, names, leases, streams, i));
         }
         return callers;
     }
 
-    private Caller caller(
-            Target target, Size size, InstanceNames names, long[] leases, List<Renewals> streams, int index) {
+    private LoadCaller caller(
+            LoadTarget target, Size size, InstanceNames names, long[] leases, List<RenewalStream> streams, int index) {
         return switch (this) {
-            case REGISTER -> target.registering(index, names, leaseId -> {});
+            case REGISTER -> target.registerCaller(index, names, leaseId -> {});
             case RENEW -> renewing(size, leases, streams, index);
-            case DISCOVER -> target.discovering(index, names, size.services(), size.freshness());
+            case DISCOVER -> target.lookupCaller(index, names, size.services(), size.readMode());
             case MIXED -> {
-                Caller renewing = renewing(size, leases, streams, index);
-                Caller reading = target.discovering(index, names, size.services(), size.freshness());
-                Caller registering = target.registering(index, names, leaseId -> {});
-                SplittableRandom lot = new SplittableRandom(size.seed() ^ index);
+                LoadCaller renewing = renewing(size, leases, streams, index);
+                LoadCaller reading = target.lookupCaller(index, names, size.services(), size.readMode());
+                LoadCaller registering = target.registerCaller(index, names, leaseId -> {});
+                SplittableRandom random = new SplittableRandom(size.seed() ^ index);
                 yield completion -> {
-                    int drawn = lot.nextInt(MIX);
-                    Caller next =
+                    int drawn = random.nextInt(MIX);
+                    LoadCaller next =
                             drawn < MIX_RENEWALS ? renewing : drawn < MIX_RENEWALS + MIX_READS ? reading : registering;
                     next.call(completion);
                 };
@@ -94,9 +94,9 @@ public enum Workload {
         };
     }
 
-    private static Caller renewing(Size size, long[] leases, List<Renewals> streams, int index) {
+    private static LoadCaller renewing(Size size, long[] leases, List<RenewalStream> streams, int index) {
         int from = index * size.leasesPerMessage();
         return streams.get(index % streams.size())
-                .renewing(Arrays.copyOfRange(leases, from, from + size.leasesPerMessage()));
+                .renewCaller(Arrays.copyOfRange(leases, from, from + size.leasesPerMessage()));
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class JcmdTest {
     @Test
-    void theHeapInUseIsThatOfTheFirstLine() {
+    void parsesUsedHeapFromTheFirstLine() {
         assertThat(Jcmd.heapBytesInUse("""
                 4711:
                  garbage-first heap   total 262144K, used 2048K [0x00000000f0000000, 0x0000000100000000)
@@ -17,7 +17,7 @@ class JcmdTest {
     }
 
     @Test
-    void laterReleasesSayMoreBeforeIt() {
+    void parsesTheFormatOfNewerJdks() {
         assertThat(Jcmd.heapBytesInUse("""
                 4711:
                  garbage-first heap   total reserved 1048576K, committed 262144K, used 3072K [0x00000000c0000000, 0x1)
@@ -25,7 +25,7 @@ class JcmdTest {
     }
 
     @Test
-    void anotherCollectorIsRefused() {
+    void rejectsOtherGarbageCollectors() {
         assertThatThrownBy(() -> Jcmd.heapBytesInUse("4711:\n PSYoungGen      total 9K, used 1K\n"))
                 .hasMessageContaining("the output of G1");
     }

@@ -3,8 +3,8 @@ package io.serviceregistry.bench.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
-import io.serviceregistry.bench.cluster.ThreeNodes;
-import io.serviceregistry.bench.load.Target.Freshness;
+import io.serviceregistry.bench.cluster.SharedTestCluster;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.node.testkit.Shared;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -21,19 +21,19 @@ import org.junit.jupiter.api.Test;
 /** Checks that the operations counted by the load generator match the state of a real cluster. */
 class LoadClusterTest {
     /** At 400 calls per second, these phases schedule 100 calls, 80 of them in the measurement period, regardless of latency. */
-    private static final Phases SHORT = Phases.ofSeconds(0.05, 0.2);
+    private static final LoadPhases SHORT = LoadPhases.ofSeconds(0.05, 0.2);
 
     private static List<String> addresses;
     private static ManagedChannel channel;
 
     @BeforeAll
-    static void connect(@Shared ThreeNodes nodes) {
+    static void connect(@Shared SharedTestCluster nodes) {
         addresses = nodes.addresses();
-        channel = Channels.to(addresses.get(0)).build();
+        channel = GrpcChannels.builderFor(addresses.get(0)).build();
         Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(() -> {
             channel.resetConnectBackoff();
-            try (Target target = target()) {
-                Population.register(target, new InstanceNames("probe"), 3);
+            try (LoadTarget target = target()) {
+                InstancePreloader.register(target, new InstanceNames("probe"), 3);
             }
         });
     }
@@ -44,14 +44,14 @@ class LoadClusterTest {
     }
 
     @Test
-    void everyRegistrationCountedIsAnInstance() {
+    void countedRegistrationsMatchTheInstances() {
         long before = instances();
         InstanceNames names = new InstanceNames("register");
-        try (Target target = target()) {
-            List<Caller> callers = Workload.REGISTER.callers(target, size(16, 1), names, new long[0]);
+        try (LoadTarget target = target()) {
+            List<LoadCaller> callers = Workload.REGISTER.callers(target, size(16, 1), names, new long[0]);
 
             LoadResult open = hundredCalls(callers);
-            LoadResult closed = ClosedLoop.run(callers, SHORT); // The number of calls depends on the machine.
+            LoadResult closed = ClosedLoopDriver.run(callers, SHORT); // The number of calls depends on the machine.
 
             long acknowledged = open.acknowledged() + closed.acknowledged();
             assertThat(closed.calls()).isLessThanOrEqualTo(closed.acknowledged());
@@ -62,21 +62,21 @@ class LoadClusterTest {
     }
 
     @Test
-    void everyRenewalCountedIsARenewalOfALease() {
+    void countedRenewalsMatchTheRegistry() {
         renewalsAreCounted(8, 1);
     }
 
     @Test
-    void aMessageOfManyRenewalsCountsEachLease() {
+    void countsEachLeaseOfABatchedRenewal() {
         renewalsAreCounted(4, 100);
     }
 
     private static void renewalsAreCounted(int callersCount, int leasesPerMessage) {
         Workload.Size size = size(callersCount, leasesPerMessage);
         InstanceNames names = new InstanceNames("renew-" + leasesPerMessage);
-        try (Target target = target()) {
-            long[] leases = Population.register(target, names, Workload.RENEW.population(size));
-            List<Caller> callers = Workload.RENEW.callers(target, size, names, leases);
+        try (LoadTarget target = target()) {
+            long[] leases = InstancePreloader.register(target, names, Workload.RENEW.initialInstances(size));
+            List<LoadCaller> callers = Workload.RENEW.callers(target, size, names, leases);
 
             LoadResult result = hundredCalls(callers);
 
@@ -93,13 +93,13 @@ class LoadClusterTest {
     }
 
     @Test
-    void readsOfEveryConsistencyFindWhatWasRegistered() {
+    void lookupsFindTheInstancesAtEveryConsistencyLevel() {
         Workload.Size population = size(4, 1);
         InstanceNames names = new InstanceNames("discover");
-        try (Target target = target()) {
-            Population.register(target, names, Workload.DISCOVER.population(population));
-            for (Freshness freshness : List.of(Freshness.LINEARIZABLE, Freshness.AT_LEAST)) {
-                List<Caller> callers = Workload.DISCOVER.callers(target, size(freshness), names, new long[0]);
+        try (LoadTarget target = target()) {
+            InstancePreloader.register(target, names, Workload.DISCOVER.initialInstances(population));
+            for (ReadMode freshness : List.of(ReadMode.LINEARIZABLE, ReadMode.AT_LEAST)) {
+                List<LoadCaller> callers = Workload.DISCOVER.callers(target, size(freshness), names, new long[0]);
 
                 LoadResult result = hundredCalls(callers);
 
@@ -107,18 +107,18 @@ class LoadClusterTest {
             }
             // After each node has served a linearizable read, its local state is also up to date.
             LoadResult local =
-                    hundredCalls(Workload.DISCOVER.callers(target, size(Freshness.LOCAL), names, new long[0]));
+                    hundredCalls(Workload.DISCOVER.callers(target, size(ReadMode.LOCAL), names, new long[0]));
             assertThat(local.errors()).isEmpty();
         }
     }
 
     @Test
-    void aMixedOpenLoopMakesTheCallsThatAreDue() {
+    void mixedOpenLoopMakesAllScheduledCalls() {
         Workload.Size size = size(32, 1);
         InstanceNames names = new InstanceNames("mixed");
-        try (Target target = target()) {
-            long[] leases = Population.register(target, names, Workload.MIXED.population(size));
-            List<Caller> callers = Workload.MIXED.callers(target, size, names, leases);
+        try (LoadTarget target = target()) {
+            long[] leases = InstancePreloader.register(target, names, Workload.MIXED.initialInstances(size));
+            List<LoadCaller> callers = Workload.MIXED.callers(target, size, names, leases);
 
             LoadResult result = hundredCalls(callers);
 
@@ -127,21 +127,21 @@ class LoadClusterTest {
         }
     }
 
-    private static LoadResult hundredCalls(List<Caller> callers) {
-        LoadResult result = OpenLoop.run(callers, 400, SHORT);
+    private static LoadResult hundredCalls(List<LoadCaller> callers) {
+        LoadResult result = OpenLoopDriver.run(callers, 400, SHORT);
         assertThat(result.calls()).isPositive().isBetween(80 - result.failures(), 80L);
         return result;
     }
 
-    private static Target target() {
-        return new RegistryTarget(addresses, 1, Duration.ofMinutes(10), 1);
+    private static LoadTarget target() {
+        return new RegistryLoadTarget(addresses, 1, Duration.ofMinutes(10), 1);
     }
 
     private static Workload.Size size(int callers, int leasesPerMessage) {
-        return new Workload.Size(callers, 4, leasesPerMessage, 3, Freshness.LINEARIZABLE, 1);
+        return new Workload.Size(callers, 4, leasesPerMessage, 3, ReadMode.LINEARIZABLE, 1);
     }
 
-    private static Workload.Size size(Freshness freshness) {
+    private static Workload.Size size(ReadMode freshness) {
         return new Workload.Size(6, 1, 1, 3, freshness, 1);
     }
 

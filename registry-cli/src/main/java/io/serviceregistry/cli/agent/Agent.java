@@ -1,12 +1,12 @@
 package io.serviceregistry.cli.agent;
 
-import io.serviceregistry.cli.agent.check.Checker;
-import io.serviceregistry.cli.agent.definition.Definition;
+import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.DefinitionReader;
-import io.serviceregistry.cli.agent.definition.Definitions;
-import io.serviceregistry.cli.agent.definition.Document;
-import io.serviceregistry.cli.time.Clock;
+import io.serviceregistry.cli.agent.definition.DefinitionSet;
+import io.serviceregistry.cli.agent.definition.DocumentParser;
+import io.serviceregistry.cli.agent.definition.InstanceDefinition;
+import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.RegistryClient;
@@ -33,16 +33,17 @@ import java.util.stream.Stream;
  * <p>Thread-safe. No method waits for the registry or for a health check.
  */
 public final class Agent {
-    private static final String API_PLACE = "request";
+    private static final String API_LOCATION = "request";
 
     private final RegistryClient client;
-    private final Checker checker;
-    private final Clock clock;
+    private final AgentCheckRunner checker;
+    private final CliClock clock;
     private final Duration drain;
     private final Consumer<String> log;
-    private final Map<Source, Map<InstanceKey, Definition>> defined = new EnumMap<>(Source.class);
-    private final Map<Source, Set<String>> mistakes = new EnumMap<>(Source.class);
-    private final Map<InstanceKey, KeptInstance> kept = new TreeMap<>();
+    private final Map<DefinitionSource, Map<InstanceKey, InstanceDefinition>> defined =
+            new EnumMap<>(DefinitionSource.class);
+    private final Map<DefinitionSource, Set<String>> errors = new EnumMap<>(DefinitionSource.class);
+    private final Map<InstanceKey, ManagedInstance> managed = new TreeMap<>();
     /** The request bodies of the instances registered through the API, retained for the agent's state file. */
     private final Map<InstanceKey, String> apiEntries = new HashMap<>();
     /** The saved state of the previous agent process, by instance. An entry is consumed when its instance is defined again. */
@@ -50,11 +51,11 @@ public final class Agent {
 
     private final Set<CompletableFuture<Void>> deregistrations = ConcurrentHashMap.newKeySet();
     private long inheritedNanos;
-    private boolean ending;
+    private boolean stopping;
     private boolean handedOver;
 
     /** The result of a change requested through the agent's API. */
-    public enum Verdict {
+    public enum ChangeResult {
         ACCEPTED,
         UNKNOWN,
         /** Rejected because a file or a container defines the instance. */
@@ -64,7 +65,8 @@ public final class Agent {
     }
 
     /** Creates an agent that reports a removed instance as DRAINING for the duration {@code drain} before deregistering it. */
-    public Agent(RegistryClient client, Checker checker, Clock clock, Duration drain, Consumer<String> log) {
+    public Agent(
+            RegistryClient client, AgentCheckRunner checker, CliClock clock, Duration drain, Consumer<String> log) {
         this.client = client;
         this.checker = checker;
         this.clock = clock;
@@ -73,23 +75,23 @@ public final class Agent {
     }
 
     /** Replaces all instance definitions of a source. Each definition error is logged only once while it persists. */
-    public synchronized void define(Source source, Definitions definitions) {
+    public synchronized void define(DefinitionSource source, DefinitionSet definitions) {
         if (handedOver) {
             return;
         }
-        Set<String> known = mistakes.getOrDefault(source, Set.of());
-        definitions.mistakes().stream()
+        Set<String> known = errors.getOrDefault(source, Set.of());
+        definitions.errors().stream()
                 .filter(mistake -> !known.contains(mistake))
                 .forEach(log);
-        mistakes.put(source, Set.copyOf(definitions.mistakes()));
+        errors.put(source, Set.copyOf(definitions.errors()));
 
-        Map<InstanceKey, Definition> before = definedBy(source);
-        Map<InstanceKey, Definition> now = new HashMap<>(definitions.instances());
+        Map<InstanceKey, InstanceDefinition> before = definedBy(source);
+        Map<InstanceKey, InstanceDefinition> now = new HashMap<>(definitions.instances());
         defined.put(source, now);
         Stream.concat(before.keySet().stream(), now.keySet().stream())
                 .distinct()
                 .filter(key -> !Objects.equals(before.get(key), now.get(key)))
-                .forEach(this::settle);
+                .forEach(this::reconcile);
     }
 
     /**
@@ -97,79 +99,81 @@ public final class Agent {
      *
      * @throws DefinitionException if the JSON entry is invalid
      */
-    public Verdict register(InstanceKey key, String entry) {
-        return register(DefinitionReader.ofEntry(Document.json(API_PLACE, entry), key), entry);
+    public ChangeResult register(InstanceKey key, String entry) {
+        return register(DefinitionReader.ofEntry(DocumentParser.json(API_LOCATION, entry), key), entry);
     }
 
-    private synchronized Verdict register(Definition definition, String entry) {
+    private synchronized ChangeResult register(InstanceDefinition definition, String entry) {
         InstanceKey key = definition.key();
-        if (ending) {
-            return Verdict.ENDING;
+        if (stopping) {
+            return ChangeResult.ENDING;
         }
         if (isDefinedElsewhere(key)) {
-            return Verdict.DEFINED_ELSEWHERE;
+            return ChangeResult.DEFINED_ELSEWHERE;
         }
-        if (kept.size() >= DefinitionReader.MAX_INSTANCES && !kept.containsKey(key)) {
-            return Verdict.FULL;
+        if (managed.size() >= DefinitionReader.MAX_INSTANCES && !managed.containsKey(key)) {
+            return ChangeResult.FULL;
         }
-        definedBy(Source.API).put(key, definition);
+        definedBy(DefinitionSource.API).put(key, definition);
         apiEntries.put(key, entry);
-        settle(key);
-        return Verdict.ACCEPTED;
+        reconcile(key);
+        return ChangeResult.ACCEPTED;
     }
 
     /** Drains and then deregisters an instance that was registered through the agent's API. */
-    public synchronized Verdict deregister(InstanceKey key) {
+    public synchronized ChangeResult deregister(InstanceKey key) {
         if (handedOver) {
-            return Verdict.ENDING;
+            return ChangeResult.ENDING;
         }
         apiEntries.remove(key);
-        if (definedBy(Source.API).remove(key) == null) {
-            return isDefinedElsewhere(key) ? Verdict.DEFINED_ELSEWHERE : Verdict.UNKNOWN;
+        if (definedBy(DefinitionSource.API).remove(key) == null) {
+            return isDefinedElsewhere(key) ? ChangeResult.DEFINED_ELSEWHERE : ChangeResult.UNKNOWN;
         }
-        settle(key);
-        return Verdict.ACCEPTED;
+        reconcile(key);
+        return ChangeResult.ACCEPTED;
     }
 
     /** Starts or stops draining an instance, regardless of its source. */
-    public synchronized Verdict drain(InstanceKey key, boolean drained) {
+    public synchronized ChangeResult drain(InstanceKey key, boolean drained) {
         if (handedOver) {
-            return Verdict.ENDING;
+            return ChangeResult.ENDING;
         }
-        KeptInstance instance = kept.get(key);
-        if (instance == null || instance.isLeaving()) {
-            return Verdict.UNKNOWN;
+        ManagedInstance instance = managed.get(key);
+        if (instance == null || instance.isRemoving()) {
+            return ChangeResult.UNKNOWN;
         }
         instance.drain(drained);
-        return Verdict.ACCEPTED;
+        return ChangeResult.ACCEPTED;
     }
 
     /** Records the result that a service reports for its own TTL check. */
-    public synchronized Verdict report(InstanceKey key, Check report) {
+    public synchronized ChangeResult report(InstanceKey key, Check report) {
         if (handedOver) {
-            return Verdict.ENDING;
+            return ChangeResult.ENDING;
         }
-        KeptInstance instance = kept.get(key);
-        return instance != null && instance.report(report, clock.monotonicNanos()) ? Verdict.ACCEPTED : Verdict.UNKNOWN;
+        ManagedInstance instance = managed.get(key);
+        return instance != null && instance.report(report, clock.monotonicNanos())
+                ? ChangeResult.ACCEPTED
+                : ChangeResult.UNKNOWN;
     }
 
     /** Returns the status of each instance of this agent, sorted by instance key. */
-    public synchronized List<Standing> standings() {
+    public synchronized List<ManagedInstanceStatus> statuses() {
         long nowNanos = clock.monotonicNanos();
-        return kept.values().stream()
-                .map(instance -> instance.standing(nowNanos))
+        return managed.values().stream()
+                .map(instance -> instance.describe(nowNanos))
                 .toList();
     }
 
     /** Returns the current definition errors of all sources. */
-    public synchronized List<String> mistakes() {
-        return mistakes.values().stream().flatMap(Set::stream).sorted().toList();
+    public synchronized List<String> errors() {
+        return errors.values().stream().flatMap(Set::stream).sorted().toList();
     }
 
     /** Starts draining all instances for deregistration, and rejects new ones. */
-    public synchronized void end() {
-        ending = true;
-        kept.values().forEach(instance -> instance.leave(clock.monotonicNanos()));
+    public synchronized void shutDown() {
+        stopping = true;
+        managed.values().forEach(instance -> instance.startRemoval(clock.monotonicNanos()));
     }
 
     /** Restores the state saved by the previous agent process. Must be called before any source defines instances. */
@@ -192,17 +196,17 @@ public final class Agent {
      * close the client afterwards.
      */
     public synchronized List<SavedInstance> handOver() {
-        ending = true;
+        stopping = true;
         handedOver = true;
         List<SavedInstance> saved = new ArrayList<>();
-        kept.forEach((key, instance) -> {
-            if (instance.isLeaving()) {
+        managed.forEach((key, instance) -> {
+            if (instance.isRemoving()) {
                 close(instance);
             } else {
                 saved.add(instance.save(isDefinedElsewhere(key) ? null : apiEntries.get(key), clock.monotonicNanos()));
             }
         });
-        kept.values().removeIf(KeptInstance::isLeaving);
+        managed.values().removeIf(ManagedInstance::isRemoving);
         return saved;
     }
 
@@ -211,7 +215,7 @@ public final class Agent {
      * deregistrations are done.
      */
     public synchronized CompletableFuture<Void> flush() {
-        List<Long> leases = kept.values().stream()
+        List<Long> leases = managed.values().stream()
                 .flatMap(instance -> instance.leaseIds().stream())
                 .toList();
         List<CompletableFuture<?>> calls = new ArrayList<>(deregistrations);
@@ -222,53 +226,53 @@ public final class Agent {
         return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Runs one reconciliation step for each instance. Returns false once all instances are removed after {@link #end}. */
+    /** Runs one reconciliation step for each instance. Returns false once all instances are removed after {@link #shutDown}. */
     public synchronized boolean tick() {
         long nowNanos = clock.monotonicNanos();
-        if (nowNanos - inheritedNanos > StateFile.MAX_AGE.toNanos()) {
+        if (nowNanos - inheritedNanos > AgentStateFile.MAX_AGE.toNanos()) {
             inherited.clear();
         }
-        for (Iterator<KeptInstance> all = kept.values().iterator(); all.hasNext(); ) {
-            KeptInstance instance = all.next();
-            if (instance.hasDrained(drain, nowNanos) && (ending || !instance.awaitsRegistry())) {
+        for (Iterator<ManagedInstance> all = managed.values().iterator(); all.hasNext(); ) {
+            ManagedInstance instance = all.next();
+            if (instance.hasDrained(drain, nowNanos) && (stopping || !instance.awaitsRegistry())) {
                 close(instance);
                 all.remove();
             } else {
                 instance.tick(nowNanos);
             }
         }
-        return !ending || !kept.isEmpty();
+        return !stopping || !managed.isEmpty();
     }
 
-    private void close(KeptInstance instance) {
+    private void close(ManagedInstance instance) {
         CompletableFuture<Void> closed = instance.close();
         deregistrations.add(closed);
         var unused = closed.whenComplete((done, failure) -> deregistrations.remove(closed));
     }
 
-    private void settle(InstanceKey key) {
-        List<Definition> rivals = defined.values().stream()
+    private void reconcile(InstanceKey key) {
+        List<InstanceDefinition> candidates = defined.values().stream()
                 .flatMap(source -> Stream.ofNullable(source.get(key)))
                 .toList();
-        if (ending || rivals.isEmpty()) {
-            Optional.ofNullable(kept.get(key)).ifPresent(instance -> instance.leave(clock.monotonicNanos()));
+        if (stopping || candidates.isEmpty()) {
+            Optional.ofNullable(managed.get(key)).ifPresent(instance -> instance.startRemoval(clock.monotonicNanos()));
             return;
         }
-        Definition first = rivals.get(0);
-        rivals.stream()
+        InstanceDefinition first = candidates.get(0);
+        candidates.stream()
                 .skip(1)
-                .forEach(
-                        other -> log.accept(DefinitionReader.twice(first, other).getMessage()));
-        kept.computeIfAbsent(key, absent -> new KeptInstance(first, client, checker, log))
+                .forEach(other ->
+                        log.accept(DefinitionReader.duplicateError(first, other).getMessage()));
+        managed.computeIfAbsent(key, absent -> new ManagedInstance(first, client, checker, log))
                 .define(first, inherited.remove(key), clock.monotonicNanos());
     }
 
     private boolean isDefinedElsewhere(InstanceKey key) {
-        return definedBy(Source.FILE).containsKey(key)
-                || definedBy(Source.DOCKER).containsKey(key);
+        return definedBy(DefinitionSource.FILE).containsKey(key)
+                || definedBy(DefinitionSource.DOCKER).containsKey(key);
     }
 
-    private Map<InstanceKey, Definition> definedBy(Source source) {
+    private Map<InstanceKey, InstanceDefinition> definedBy(DefinitionSource source) {
         return defined.computeIfAbsent(source, absent -> new HashMap<>());
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent;
 
-import io.serviceregistry.cli.agent.definition.Definition;
+import io.serviceregistry.cli.agent.definition.InstanceDefinition;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceKey;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SavedInstance(
         InstanceKey key, @Nullable String apiEntry, boolean drained, List<String> uris, List<Check> results) {
-    static List<String> urisOf(Definition definition) {
+    static List<String> urisOf(InstanceDefinition definition) {
         return definition.spec().endpoints().stream().map(Endpoint::uri).toList();
     }
 }

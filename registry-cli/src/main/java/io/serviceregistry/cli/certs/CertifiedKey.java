@@ -28,7 +28,7 @@ final class CertifiedKey {
         if (!certificate.getPublicKey().getAlgorithm().equals(key.getAlgorithm())) {
             return false;
         }
-        Signature signature = Signature.getInstance(Issuance.SIGNATURE);
+        Signature signature = Signature.getInstance(CertificateIssuer.SIGNATURE);
         signature.initSign(key);
         byte[] proof = signature.sign();
         signature.initVerify(certificate.getPublicKey());

@@ -82,57 +82,57 @@ public record CertsFolder(Path root) {
     }
 
     /** Creates a CA and a certificate for each node. Fails if any of these files already exists. */
-    public List<NodeCertificate> init(List<NodeNames> nodes, Instant now) {
-        requireOwnFolders("node id", nodes.stream().map(NodeNames::nodeId), this::clientCertificateOf);
-        return change(files -> {
+    public List<NodeCertificate> init(List<NodeSubjectAltNames> nodes, Instant now) {
+        requireDistinctFolders("node id", nodes.stream().map(NodeSubjectAltNames::nodeId), this::clientCertificateOf);
+        return withLock(files -> {
             if (hasCa()
                     || nodes.stream()
-                            .map(NodeNames::nodeId)
+                            .map(NodeSubjectAltNames::nodeId)
                             .flatMap(id -> Stream.of(rootsOf(id), certificateOf(id), keyOf(id)))
                             .anyMatch(Files::exists)) {
                 throw new CertsException(
                         root + " already has a CA or its files: use 'certs renew', 'certs add' or another folder");
             }
-            CertifiedKey ca = Issuance.authority(now);
-            byte[] roots = Pem.of(ca.certificate());
-            files.addSecret(caKey(), Pem.of(ca.key()));
+            CertifiedKey ca = CertificateIssuer.authority(now);
+            byte[] roots = PemCodec.of(ca.certificate());
+            files.addSecret(caKey(), PemCodec.of(ca.key()));
             files.addPublic(roots(), roots);
             return stage(files, ca, roots, nodes, now);
         });
     }
 
     /** Issues a new key and certificate for each given node, replacing any existing ones. */
-    public List<NodeCertificate> issue(List<NodeNames> nodes, Instant now) {
-        requireOwnFolders("node id", nodes.stream().map(NodeNames::nodeId), this::clientCertificateOf);
-        return change(files -> stage(files, ca(), Files.readAllBytes(roots()), nodes, now));
+    public List<NodeCertificate> issue(List<NodeSubjectAltNames> nodes, Instant now) {
+        requireDistinctFolders("node id", nodes.stream().map(NodeSubjectAltNames::nodeId), this::clientCertificateOf);
+        return withLock(files -> stage(files, ca(), Files.readAllBytes(roots()), nodes, now));
     }
 
     /** Issues a new key and certificate for each given client, replacing any existing ones. */
-    public List<ClientCertificate> issueForClients(List<Workload> clients, Instant now) {
-        requireOwnFolders("name", clients.stream().map(Workload::name), this::certificateOf);
-        return change(files -> {
+    public List<ClientCertificate> issueForClients(List<WorkloadIdentity> clients, Instant now) {
+        requireDistinctFolders("name", clients.stream().map(WorkloadIdentity::name), this::certificateOf);
+        return withLock(files -> {
             List<ClientCertificate> issued = new ArrayList<>();
-            for (Workload client : clients) {
-                CertifiedKey made = Issuance.client(ca(), client, now);
+            for (WorkloadIdentity client : clients) {
+                CertifiedKey leaf = CertificateIssuer.client(ca(), client, now);
                 issued.add(new ClientCertificate(
-                        client, made.certificate().getNotAfter().toInstant()));
+                        client, leaf.certificate().getNotAfter().toInstant()));
                 if (!Files.exists(rootsOf(client.name()))) {
                     files.addPublic(rootsOf(client.name()), Files.readAllBytes(roots()));
                 }
-                files.addSecret(clientKeyOf(client.name()), Pem.of(made.key()));
-                files.addPublic(clientCertificateOf(client.name()), Pem.of(made.certificate()));
+                files.addSecret(clientKeyOf(client.name()), PemCodec.of(leaf.key()));
+                files.addPublic(clientCertificateOf(client.name()), PemCodec.of(leaf.certificate()));
             }
             return issued;
         });
     }
 
     /** Returns the clients that have a certificate, sorted by name. */
-    public List<Workload> clients() {
-        List<Workload> clients = new ArrayList<>();
+    public List<WorkloadIdentity> clients() {
+        List<WorkloadIdentity> clients = new ArrayList<>();
         try {
             for (String name : foldersWith(this::clientCertificateOf)) {
-                clients.add(
-                        Workload.of(Pem.certificates(clientCertificateOf(name)).get(0), name));
+                clients.add(WorkloadIdentity.of(
+                        PemCodec.certificates(clientCertificateOf(name)).get(0), name));
             }
             return clients;
         } catch (IOException | CertificateException e) {
@@ -159,8 +159,8 @@ public record CertsFolder(Path root) {
     /** Reads the names and expiry time of a node's certificate. */
     public NodeCertificate read(String nodeId) {
         try {
-            NodeCertificate found =
-                    NodeCertificate.of(Pem.certificates(certificateOf(nodeId)).get(0));
+            NodeCertificate found = NodeCertificate.of(
+                    PemCodec.certificates(certificateOf(nodeId)).get(0));
             if (!found.names().nodeId().equals(nodeId)) {
                 throw new CertsException(certificateOf(nodeId) + " belongs to node "
                         + found.names().nodeId() + " (expected: " + nodeId + ", the name of its folder)");
@@ -174,41 +174,42 @@ public record CertsFolder(Path root) {
     /**
      * Returns true if a node has all its TLS files, and its certificate has the given names, matches its key and outlasts {@code until}.
      */
-    public boolean serves(NodeNames node, Instant until) {
+    public boolean hasValidFiles(NodeSubjectAltNames node, Instant until) {
         String id = node.nodeId();
         try {
-            X509Certificate certificate = Pem.certificates(certificateOf(id)).get(0);
+            X509Certificate certificate =
+                    PemCodec.certificates(certificateOf(id)).get(0);
             NodeCertificate found = NodeCertificate.of(certificate);
             return found.names().equals(node)
                     && found.expiresAt().isAfter(until)
                     && Files.exists(rootsOf(id))
-                    && new CertifiedKey(certificate, Pem.key(keyOf(id))).isPair();
+                    && new CertifiedKey(certificate, PemCodec.key(keyOf(id))).isPair();
         } catch (IOException | GeneralSecurityException | CertsException e) {
             return false;
         }
     }
 
     private List<NodeCertificate> stage(
-            StagedFiles files, CertifiedKey ca, byte[] roots, List<NodeNames> nodes, Instant now)
+            StagedFiles files, CertifiedKey ca, byte[] roots, List<NodeSubjectAltNames> nodes, Instant now)
             throws IOException, GeneralSecurityException {
         List<NodeCertificate> issued = new ArrayList<>();
-        for (NodeNames node : nodes) {
-            CertifiedKey made = Issuance.node(ca, node, now);
-            issued.add(NodeCertificate.of(made.certificate()));
+        for (NodeSubjectAltNames node : nodes) {
+            CertifiedKey leaf = CertificateIssuer.node(ca, node, now);
+            issued.add(NodeCertificate.of(leaf.certificate()));
             if (!Files.exists(rootsOf(node.nodeId()))) {
                 files.addPublic(rootsOf(node.nodeId()), roots);
             }
-            files.addSecret(keyOf(node.nodeId()), Pem.of(made.key()));
-            files.addPublic(certificateOf(node.nodeId()), Pem.of(made.certificate()));
+            files.addSecret(keyOf(node.nodeId()), PemCodec.of(leaf.key()));
+            files.addPublic(certificateOf(node.nodeId()), PemCodec.of(leaf.certificate()));
         }
         return issued;
     }
 
     private CertifiedKey ca() throws IOException, GeneralSecurityException {
-        PrivateKey key = Pem.key(caKey());
-        for (X509Certificate certificate : Pem.certificates(roots())) {
+        PrivateKey key = PemCodec.key(caKey());
+        for (X509Certificate certificate : PemCodec.certificates(roots())) {
             CertifiedKey ca = new CertifiedKey(certificate, key);
-            if (Issuance.isAuthority(certificate) && ca.isPair()) {
+            if (CertificateIssuer.isAuthority(certificate) && ca.isPair()) {
                 return ca;
             }
         }
@@ -216,7 +217,7 @@ public record CertsFolder(Path root) {
     }
 
     /** Applies a change under the folder's lock. Otherwise concurrent commands could pair the key of one with the other's certificate. */
-    private <T> T change(Change<T> change) {
+    private <T> T withLock(Change<T> change) {
         try {
             if (!Files.isDirectory(root)) {
                 Files.createDirectories(root);
@@ -235,7 +236,7 @@ public record CertsFolder(Path root) {
     }
 
     /** Checks that each name has its own folder. Folders are distributed whole, so a client's must never contain a node's key. */
-    private static void requireOwnFolders(String what, Stream<String> names, Function<String, Path> ofOtherKind) {
+    private static void requireDistinctFolders(String what, Stream<String> names, Function<String, Path> ofOtherKind) {
         Set<String> taken = new HashSet<>(Set.of(ROOTS, CA_KEY, LOCK));
         for (String name : names.toList()) {
             if (!taken.add(name) || Files.exists(ofOtherKind.apply(name))) {

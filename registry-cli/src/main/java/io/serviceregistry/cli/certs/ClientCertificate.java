@@ -3,4 +3,4 @@ package io.serviceregistry.cli.certs;
 import java.time.Instant;
 
 /** The identity and expiry time of a client certificate. */
-public record ClientCertificate(Workload workload, Instant expiresAt) {}
+public record ClientCertificate(WorkloadIdentity workload, Instant expiresAt) {}

@@ -5,9 +5,9 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 
 /** The names and expiry time of a node certificate. */
-public record NodeCertificate(NodeNames names, Instant expiresAt) {
+public record NodeCertificate(NodeSubjectAltNames names, Instant expiresAt) {
     static NodeCertificate of(X509Certificate certificate) throws CertificateException {
         return new NodeCertificate(
-                NodeNames.of(certificate), certificate.getNotAfter().toInstant());
+                NodeSubjectAltNames.of(certificate), certificate.getNotAfter().toInstant());
     }
 }

@@ -15,7 +15,7 @@ import java.util.Objects;
  * certificate. Each rename is atomic. A node that reloads between two renames keeps its current certificate and retries later.
  */
 public final class StagedFiles implements AutoCloseable {
-    private final Map<Path, Path> unfinishedByName = new LinkedHashMap<>();
+    private final Map<Path, Path> temporaryByTarget = new LinkedHashMap<>();
 
     /** Stages a file that only its owner can read, from the moment it is created. */
     public void addSecret(Path file, byte[] content) throws IOException {
@@ -29,15 +29,15 @@ public final class StagedFiles implements AutoCloseable {
 
     /** Renames the staged files to their final names, in the order in which they were added. */
     public void commit() throws IOException {
-        for (Map.Entry<Path, Path> file : unfinishedByName.entrySet()) {
+        for (Map.Entry<Path, Path> file : temporaryByTarget.entrySet()) {
             Files.move(file.getValue(), file.getKey(), StandardCopyOption.ATOMIC_MOVE);
         }
     }
 
     @Override
     public void close() throws IOException {
-        for (Path unfinished : unfinishedByName.values()) {
-            Files.deleteIfExists(unfinished);
+        for (Path temporary : temporaryByTarget.values()) {
+            Files.deleteIfExists(temporary);
         }
     }
 
@@ -46,15 +46,15 @@ public final class StagedFiles implements AutoCloseable {
         if (!Files.isDirectory(folder)) {
             Files.createDirectory(folder);
         }
-        Path unfinished = Files.createTempFile(
+        Path temporary = Files.createTempFile(
                 folder,
                 file.getFileName() + ".",
                 ".unfinished",
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
-        unfinishedByName.put(file, unfinished);
-        Files.write(unfinished, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-        if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(unfinished))) {
-            Files.setOwner(unfinished, Files.getOwner(file)); // root may renew the files of the node's user
+        temporaryByTarget.put(file, temporary);
+        Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(temporary))) {
+            Files.setOwner(temporary, Files.getOwner(file)); // root may renew the files of the node's user
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param counts the numbers of faults and requests, in display order
  * @param skipped the requested kinds of fault that could not be injected, each with the reason
- * @param violations the violated guarantees, each with its name from docs/guarantees.md; empty if the run is clean
+ * @param violations the violated guarantees, each with its name from docs/concepts/guarantees.md; empty if the run is clean
  */
 public record ChaosReport(Map<String, Long> counts, List<String> skipped, List<String> violations) {
     public ChaosReport {

@@ -9,15 +9,15 @@ import java.util.Optional;
  * The status of a cluster at one point in time.
  *
  * @param members the members, sorted by id
- * @param agreement whether the responding members have the same state
+ * @param comparison whether the responding members have the same state
  */
-public record ClusterReport(List<MemberReport> members, Agreement agreement) {
+public record ClusterReport(List<MemberReport> members, DigestComparison comparison) {
     public ClusterReport {
         members = List.copyOf(members);
     }
 
     /** The result of comparing the state digests of the responding nodes. */
-    public enum Agreement {
+    public enum DigestComparison {
         /** The state digests are equal at the same log index. */
         AGREE,
         /** The state digests differ at the same log index, so at least one node has diverged. */
@@ -29,7 +29,7 @@ public record ClusterReport(List<MemberReport> members, Agreement agreement) {
     /** Returns the leader's id, or empty if there is no leader. If two nodes claim leadership, the one with the higher term wins. */
     public Optional<String> leader() {
         return members.stream()
-                .filter(MemberReport::leads)
+                .filter(MemberReport::isLeader)
                 .max(Comparator.comparingLong(
                         member -> Objects.requireNonNull(member.status()).term()))
                 .map(MemberReport::id);
@@ -38,41 +38,41 @@ public record ClusterReport(List<MemberReport> members, Agreement agreement) {
     /** Returns true if every member is healthy, there is exactly one leader, and all members report that leader. */
     public boolean isServing() {
         return members.stream().allMatch(MemberReport::healthy)
-                && members.stream().filter(MemberReport::leads).count() == 1
-                && members.stream().allMatch(member -> knows(member, leader().orElseThrow()));
+                && members.stream().filter(MemberReport::isLeader).count() == 1
+                && members.stream().allMatch(member -> reportsLeader(member, leader().orElseThrow()));
     }
 
     /** Returns true if the cluster is serving and the state digests of all nodes are equal. */
-    public boolean isAllWell() {
-        return isServing() && agreement == Agreement.AGREE;
+    public boolean isHealthy() {
+        return isServing() && comparison == DigestComparison.AGREE;
     }
 
     /** Returns a human-readable description of the cluster's problem, or the empty string if it is healthy. */
-    public String complaint() {
-        if (agreement == Agreement.DIFFER) {
+    public String problem() {
+        if (comparison == DigestComparison.DIFFER) {
             return "the nodes have diverged: their state digests differ at the same log index";
         }
         List<String> unhealthy = members.stream()
-                .filter(member -> !member.healthy() && !member.refuses())
+                .filter(member -> !member.healthy() && !member.accessDenied())
                 .map(member -> member.id() + " (" + member.problem() + ')')
                 .toList();
         if (!unhealthy.isEmpty()) {
             return "not healthy: " + String.join(", ", unhealthy);
         }
-        List<String> refusing = members.stream()
-                .filter(MemberReport::refuses)
+        List<String> denying = members.stream()
+                .filter(MemberReport::accessDenied)
                 .map(MemberReport::id)
                 .toList();
-        if (!refusing.isEmpty()) {
-            return "running, but denying access to this caller: " + String.join(", ", refusing);
+        if (!denying.isEmpty()) {
+            return "running, but denying access to this caller: " + String.join(", ", denying);
         }
         if (!isServing()) {
             return "the nodes do not agree on one leader";
         }
-        return agreement == Agreement.AGREE ? "" : "the nodes did not report the same log index; try again";
+        return comparison == DigestComparison.AGREE ? "" : "the nodes did not report the same log index; try again";
     }
 
-    private static boolean knows(MemberReport member, String leader) {
+    private static boolean reportsLeader(MemberReport member, String leader) {
         return member.status() != null && member.status().header().leaderId().equals(leader);
     }
 }

@@ -10,17 +10,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status the status that the member returned, or null if it returned none
  * @param position the member's log index and state digest, or null if it returned no status
- * @param refuses whether the member is running but denied access to the caller
+ * @param accessDenied whether the member is running but denied access to the caller
  */
 public record MemberReport(
-        Seat seat, @Nullable NodeStatus status, @Nullable StatePosition position, boolean refuses) {
+        MemberDescriptor descriptor,
+        @Nullable NodeStatus status,
+        @Nullable DigestAtIndex position,
+        boolean accessDenied) {
     /** Creates a report for a member that did not deny access. */
-    public MemberReport(Seat seat, @Nullable NodeStatus status, @Nullable StatePosition position) {
-        this(seat, status, position, false);
+    public MemberReport(MemberDescriptor descriptor, @Nullable NodeStatus status, @Nullable DigestAtIndex position) {
+        this(descriptor, status, position, false);
     }
 
     public String id() {
-        return seat.id();
+        return descriptor.id();
     }
 
     /** Returns the member's role or why it has none: leader, follower, candidate, not_serving, stopped, paused, unreachable or refusing. */
@@ -28,17 +31,19 @@ public record MemberReport(
         if (status != null) {
             return status.header().role().name().toLowerCase(Locale.ROOT);
         }
-        if (refuses) {
+        if (accessDenied) {
             return "refusing";
         }
-        return seat.process() == null || seat.mayAnswer()
+        return descriptor.process() == null || descriptor.mayRespond()
                 ? "unreachable"
-                : seat.process().name().toLowerCase(Locale.ROOT);
+                : descriptor.process().name().toLowerCase(Locale.ROOT);
     }
 
     /** Returns true if the member is a ready leader or follower. */
     public boolean healthy() {
-        return status != null && status.ready() && (leads() || status.header().role() == NodeRole.FOLLOWER);
+        return status != null
+                && status.ready()
+                && (isLeader() || status.header().role() == NodeRole.FOLLOWER);
     }
 
     /** Returns a human-readable reason why the member is unhealthy, or the empty string if it is healthy. */
@@ -49,7 +54,7 @@ public record MemberReport(
         return status == null ? role() : status.notReadyReason().isEmpty() ? role() : status.notReadyReason();
     }
 
-    boolean leads() {
+    boolean isLeader() {
         return status != null && status.header().role() == NodeRole.LEADER;
     }
 }

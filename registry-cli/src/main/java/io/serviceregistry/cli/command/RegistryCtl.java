@@ -1,5 +1,43 @@
 package io.serviceregistry.cli.command;
 
+import io.serviceregistry.cli.command.access.AccessCommand;
+import io.serviceregistry.cli.command.access.CertsCommand;
+import io.serviceregistry.cli.command.access.GrantCommand;
+import io.serviceregistry.cli.command.access.TokenCommand;
+import io.serviceregistry.cli.command.access.WhoAmICommand;
+import io.serviceregistry.cli.command.agent.AgentCommand;
+import io.serviceregistry.cli.command.agent.TemplateCommand;
+import io.serviceregistry.cli.command.backup.BackupCommand;
+import io.serviceregistry.cli.command.catalog.DeregisterCommand;
+import io.serviceregistry.cli.command.catalog.DiscoverCommand;
+import io.serviceregistry.cli.command.catalog.DrainCommand;
+import io.serviceregistry.cli.command.catalog.HistoryCommand;
+import io.serviceregistry.cli.command.catalog.HoldCommand;
+import io.serviceregistry.cli.command.catalog.InstanceCommand;
+import io.serviceregistry.cli.command.catalog.NamespacesCommand;
+import io.serviceregistry.cli.command.catalog.OverrideCommand;
+import io.serviceregistry.cli.command.catalog.RegisterCommand;
+import io.serviceregistry.cli.command.catalog.RenewCommand;
+import io.serviceregistry.cli.command.catalog.ServicesCommand;
+import io.serviceregistry.cli.command.catalog.UpdateCommand;
+import io.serviceregistry.cli.command.catalog.WatchCommand;
+import io.serviceregistry.cli.command.cluster.ChaosCommand;
+import io.serviceregistry.cli.command.cluster.ClusterCommand;
+import io.serviceregistry.cli.command.cluster.ClusterDownCommand;
+import io.serviceregistry.cli.command.cluster.ClusterMoveCommand;
+import io.serviceregistry.cli.command.cluster.ClusterNodeCommand;
+import io.serviceregistry.cli.command.cluster.ClusterStatusCommand;
+import io.serviceregistry.cli.command.cluster.ClusterUpCommand;
+import io.serviceregistry.cli.command.cluster.MembersCommand;
+import io.serviceregistry.cli.command.cluster.NodeStatusCommand;
+import io.serviceregistry.cli.command.cluster.RollingRestartCommand;
+import io.serviceregistry.cli.command.cluster.TransferLeadershipCommand;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.GlobalOptions;
+import io.serviceregistry.cli.command.common.ProcessContext;
+import io.serviceregistry.cli.command.common.UsageErrors;
+import io.serviceregistry.cli.command.option.DurationConverter;
 import io.serviceregistry.cli.outcome.ErrorReport;
 import java.time.Duration;
 import java.util.Arrays;
@@ -34,7 +72,7 @@ import picocli.CommandLine.ScopeType;
             "7:access denied; no valid token, or a missing permission"
         })
 public final class RegistryCtl extends CommandGroup {
-    private static final char UNREADABLE = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     @Mixin
     private GlobalOptions options = new GlobalOptions();
@@ -46,64 +84,64 @@ public final class RegistryCtl extends CommandGroup {
      * takes longer to inspect all commands than most of them take to run. If {@code args} is empty, all subcommands are registered and any
      * arguments can be executed.
      */
-    public static CommandLine commandLine(Surroundings surroundings, String... args) {
+    public static CommandLine commandLine(ProcessContext context, String... args) {
         RegistryCtl root = new RegistryCtl();
-        Session session = new Session(root.options, surroundings);
+        CliSession session = new CliSession(root.options, context);
         CommandLine program = new CommandLine(root);
-        Subcommand.neededFor(args, program, subcommands(session)).forEach(command -> command.addTo(program));
+        LazySubcommand.neededFor(args, program, subcommands(session)).forEach(command -> command.addTo(program));
         program.registerConverter(Duration.class, new DurationConverter())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false) // a tag or an argument of a COMMAND may start with @
-                .setExecutionStrategy(RegistryCtl::runReadable)
+                .setExecutionStrategy(RegistryCtl::runIfValidUtf8)
                 .setParameterExceptionHandler(
-                        (thrown, given) -> session.fail(WrongCommandLine.report(thrown), thrown, wantsJson(given)))
+                        (thrown, given) -> session.fail(UsageErrors.report(thrown), thrown, wantsJson(given)))
                 .setExecutionExceptionHandler((thrown, commandLine, parsed) ->
                         session.fail(ErrorReport.of(thrown), thrown, session.isJson()));
-        Examples.addTo(program);
+        HelpExamples.addTo(program);
         return program;
     }
 
     /** Returns all subcommands in the order in which {@code --help} lists them. */
-    private static List<Subcommand> subcommands(Session session) {
+    private static List<LazySubcommand> subcommands(CliSession session) {
         return List.of(
-                new Subcommand(
+                new LazySubcommand(
                         new ClusterCommand(),
-                        new ClusterUp(session),
-                        new ClusterStatus(session),
-                        new ClusterRollingRestart(session),
-                        new ClusterMove(session),
-                        new ClusterDown(session),
+                        new ClusterUpCommand(session),
+                        new ClusterStatusCommand(session),
+                        new RollingRestartCommand(session),
+                        new ClusterMoveCommand(session),
+                        new ClusterDownCommand(session),
                         new ClusterNodeCommand.Kill(session),
                         new ClusterNodeCommand.Pause(session),
                         new ClusterNodeCommand.Resume(session),
                         new ClusterNodeCommand.Start(session)),
-                new Subcommand(new Register(session)),
-                new Subcommand(new Renew(session)),
-                new Subcommand(new Update(session)),
-                new Subcommand(new Deregister(session)),
-                new Subcommand(new AgentCommand(session)),
-                new Subcommand(new Discover(session)),
-                new Subcommand(new Watch(session)),
-                new Subcommand(new TemplateCommand(session)),
-                new Subcommand(new Services(session)),
-                new Subcommand(new Namespaces(session)),
-                new Subcommand(new ShowInstance(session)),
-                new Subcommand(new NodeStatuses(session)),
-                new Subcommand(
+                new LazySubcommand(new RegisterCommand(session)),
+                new LazySubcommand(new RenewCommand(session)),
+                new LazySubcommand(new UpdateCommand(session)),
+                new LazySubcommand(new DeregisterCommand(session)),
+                new LazySubcommand(new AgentCommand(session)),
+                new LazySubcommand(new DiscoverCommand(session)),
+                new LazySubcommand(new WatchCommand(session)),
+                new LazySubcommand(new TemplateCommand(session)),
+                new LazySubcommand(new ServicesCommand(session)),
+                new LazySubcommand(new NamespacesCommand(session)),
+                new LazySubcommand(new InstanceCommand(session)),
+                new LazySubcommand(new NodeStatusCommand(session)),
+                new LazySubcommand(
                         new OverrideCommand(),
                         new OverrideCommand.Set(session),
                         new OverrideCommand.Clear(session),
                         new OverrideCommand.ListAll(session)),
-                new Subcommand(new Drain(session)),
-                new Subcommand(new Drain.Undo(session)),
-                new Subcommand(new HoldCommand(), new HoldCommand.Release(session)),
-                new Subcommand(
+                new LazySubcommand(new DrainCommand(session)),
+                new LazySubcommand(new DrainCommand.Undrain(session)),
+                new LazySubcommand(new HoldCommand(), new HoldCommand.Release(session)),
+                new LazySubcommand(
                         new MembersCommand(),
                         new MembersCommand.ListAll(session),
                         new MembersCommand.Add(session),
                         new MembersCommand.Replace(session),
                         new MembersCommand.Remove(session)),
-                new Subcommand(
+                new LazySubcommand(
                         new BackupCommand(),
                         new BackupCommand.Save(session),
                         new BackupCommand.Verify(session),
@@ -111,43 +149,43 @@ public final class RegistryCtl extends CommandGroup {
                         new BackupCommand.Salvage(session),
                         new BackupCommand.Recover(session),
                         new BackupCommand.Restore(session)),
-                new Subcommand(
+                new LazySubcommand(
                         new CertsCommand(),
                         new CertsCommand.Init(session),
                         new CertsCommand.Add(session),
                         new CertsCommand.Client(session),
                         new CertsCommand.RenewAll(session)),
-                new Subcommand(
+                new LazySubcommand(
                         new TokenCommand(),
                         new TokenCommand.New(session),
                         new TokenCommand.Create(session),
                         new TokenCommand.ListAll(session),
                         new TokenCommand.Revoke(session)),
-                new Subcommand(
+                new LazySubcommand(
                         new GrantCommand(),
                         new GrantCommand.Set(session),
                         new GrantCommand.ListAll(session),
                         new GrantCommand.Revoke(session)),
-                new Subcommand(
+                new LazySubcommand(
                         new AccessCommand(),
                         new AccessCommand.Check(session),
                         new AccessCommand.Close(session),
                         new AccessCommand.Open(session)),
-                new Subcommand(new WhoAmI(session)),
-                new Subcommand(new History(session)),
-                new Subcommand(new TransferLeadership(session)),
-                new Subcommand(new Chaos(session)),
-                new Subcommand(new Completion(session)),
-                new Subcommand(new Help()));
+                new LazySubcommand(new WhoAmICommand(session)),
+                new LazySubcommand(new HistoryCommand(session)),
+                new LazySubcommand(new TransferLeadershipCommand(session)),
+                new LazySubcommand(new ChaosCommand(session)),
+                new LazySubcommand(new CompletionCommand(session)),
+                new LazySubcommand(new HelpCommand()));
     }
 
     /**
      * Runs the command unless an argument contains U+FFFD, the JVM's substitute for invalid UTF-8, which must not end up in the registry or
      * in a file name.
      */
-    private static int runReadable(ParseResult parsed) {
+    private static int runIfValidUtf8(ParseResult parsed) {
         for (String argument : parsed.originalArgs()) {
-            if (argument.indexOf(UNREADABLE) >= 0) {
+            if (argument.indexOf(REPLACEMENT_CHARACTER) >= 0) {
                 throw new ParameterException(
                         parsed.asCommandLineList().get(0),
                         "'" + argument + "' is not UTF-8, or the locale C.UTF-8 is not installed");

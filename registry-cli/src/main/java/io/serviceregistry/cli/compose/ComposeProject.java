@@ -12,16 +12,16 @@ public final class ComposeProject {
     /** The environment variable that marks a container as a registry node and gives its node id. */
     private static final String NODE_ID = "REGISTRY_NODE_ID=";
 
-    private static final String INSPECTED =
+    private static final String INSPECT_FORMAT =
             "{{index .Config.Labels \"com.docker.compose.service\"}}{{range .Config.Env}}\n{{.}}{{end}}";
 
     /** The exit codes of registryctl for unusable files and for denied access. Retrying does not fix either. */
-    private static final Set<Integer> LASTING_EXIT_CODES = Set.of(2, 7);
+    private static final Set<Integer> PERMANENT_EXIT_CODES = Set.of(2, 7);
 
-    private final Program docker;
-    private final Program compose;
+    private final ExternalProgram docker;
+    private final ExternalProgram compose;
 
-    ComposeProject(Program docker, Program compose) {
+    ComposeProject(ExternalProgram docker, ExternalProgram compose) {
         this.docker = docker;
         this.compose = compose;
     }
@@ -32,12 +32,12 @@ public final class ComposeProject {
      * @throws ComposeException if Docker Compose is not installed
      */
     public static ComposeProject find(List<String> options) {
-        Program docker = new Program(List.of("docker"));
+        ExternalProgram docker = new ExternalProgram(List.of("docker"));
         for (List<String> name : List.of(List.of("docker", "compose"), List.of("docker-compose"))) {
-            if (new Program(name).works("version")) {
+            if (new ExternalProgram(name).succeeds("version")) {
                 return new ComposeProject(
                         docker,
-                        new Program(
+                        new ExternalProgram(
                                 Stream.concat(name.stream(), options.stream()).toList()));
             }
         }
@@ -47,7 +47,7 @@ public final class ComposeProject {
     /** Returns the nodes that have a container, sorted by node id. */
     public List<ComposeNode> nodes() {
         List<ComposeNode> nodes = new ArrayList<>();
-        for (String container : compose.demand("ps", "-q").lines().toList()) {
+        for (String container : compose.runChecked("ps", "-q").lines().toList()) {
             inspect(container).ifPresent(nodes::add);
         }
         nodes.sort(Comparator.comparing(ComposeNode::id));
@@ -55,7 +55,7 @@ public final class ComposeProject {
     }
 
     private Optional<ComposeNode> inspect(String container) {
-        List<String> lines = docker.demand("inspect", "--format", INSPECTED, container)
+        List<String> lines = docker.runChecked("inspect", "--format", INSPECT_FORMAT, container)
                 .lines()
                 .toList();
         return lines.stream()
@@ -67,20 +67,20 @@ public final class ComposeProject {
 
     /** Stops a node gracefully, within the project's stop grace period, and returns its exit code, which is 0 after a clean shutdown. */
     public int stop(ComposeNode node) {
-        compose.demand("stop", node.service());
-        return Integer.parseInt(docker.demand("inspect", "--format", "{{.State.ExitCode}}", node.container())
+        compose.runChecked("stop", node.service());
+        return Integer.parseInt(docker.runChecked("inspect", "--format", "{{.State.ExitCode}}", node.container())
                 .strip());
     }
 
     /** Starts a stopped node in its existing container. */
     public ComposeNode start(ComposeNode node) {
-        compose.demand("start", node.service());
+        compose.runChecked("start", node.service());
         return node;
     }
 
     /** Starts a stopped node in a new container with the current image and settings. Does not build the image. */
     public ComposeNode recreate(ComposeNode node) {
-        compose.demand("up", "-d", "--no-deps", "--no-build", "--force-recreate", node.service());
+        compose.runChecked("up", "-d", "--no-deps", "--no-build", "--force-recreate", node.service());
         return nodes().stream()
                 .filter(now -> now.service().equals(node.service()))
                 .findFirst()
@@ -88,8 +88,8 @@ public final class ComposeProject {
     }
 
     /** Returns a fault injector for the nodes' containers. */
-    public ContainerFaults faults() {
-        return new ContainerFaults(docker, new Program(List.of("nsenter")));
+    public ContainerFaultInjector faults() {
+        return new ContainerFaultInjector(docker, new ExternalProgram(List.of("nsenter")));
     }
 
     /**
@@ -97,8 +97,8 @@ public final class ComposeProject {
      *
      * @throws ComposeException if the port is not published
      */
-    public String published(ComposeNode node, int port) {
-        return docker.demand("port", node.container(), Integer.toString(port))
+    public String publishedAddress(ComposeNode node, int port) {
+        return docker.runChecked("port", node.container(), Integer.toString(port))
                 .lines()
                 .findFirst()
                 .map(String::strip)
@@ -107,21 +107,23 @@ public final class ComposeProject {
     }
 
     /** Runs {@code cluster status} in a node's container and returns its JSON output, or empty if the command cannot run there. */
-    public Optional<Status> status(ComposeNode node, LentCredentials credentials) {
-        Program.Ended ended =
+    public Optional<Status> status(ComposeNode node, ContainerCredentials credentials) {
+        ExternalProgram.Result result =
                 credentials.exec(docker, node.container(), "registryctl", "--output", "json", "cluster", "status");
-        if (LASTING_EXIT_CODES.contains(ended.exitCode())) {
+        if (PERMANENT_EXIT_CODES.contains(result.exitCode())) {
             throw new ComposeException(
-                    "registryctl in the container of " + node.id() + " failed: " + ended.lastWords());
+                    "registryctl in the container of " + node.id() + " failed: " + result.lastErrorLine());
         }
-        return ended.out().isBlank() ? Optional.empty() : Optional.of(new Status(ended.exitCode() == 0, ended.out()));
+        return result.out().isBlank()
+                ? Optional.empty()
+                : Optional.of(new Status(result.exitCode() == 0, result.out()));
     }
 
     /**
      * The result of {@code cluster status} in a node's container.
      *
-     * @param allWell whether all nodes are serving, there is one leader, and all state digests are equal
+     * @param healthy whether all nodes are serving, there is one leader, and all state digests are equal
      * @param json the command's output
      */
-    public record Status(boolean allWell, String json) {}
+    public record Status(boolean healthy, String json) {}
 }

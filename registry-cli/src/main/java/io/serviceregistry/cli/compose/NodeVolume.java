@@ -20,15 +20,15 @@ final class NodeVolume {
     private static final String MOUNT_POINT = "/var/lib/registry";
     private static final String DATA = MOUNT_POINT + "/data";
     private static final String PROJECT = "\"com.docker.compose.project\"";
-    private static final String INSPECTED = "{{.Image}}\n{{.Config.User}}\n{{index .Config.Labels " + PROJECT + "}}\n"
-            + "{{range .Mounts}}{{if eq .Destination \"" + MOUNT_POINT + "\"}}{{.Name}}{{end}}{{end}}\n";
+    private static final String INSPECT_FORMAT = "{{.Image}}\n{{.Config.User}}\n{{index .Config.Labels " + PROJECT
+            + "}}\n" + "{{range .Mounts}}{{if eq .Destination \"" + MOUNT_POINT + "\"}}{{.Name}}{{end}}{{end}}\n";
     private static final Pattern SEGMENT = Pattern.compile(".*/log_(?:inprogress_(\\d{1,18})|(\\d{1,18})-\\d+)");
 
     private record Segment(String path, long firstIndex, boolean open) {}
 
-    private final Program shell;
+    private final ExternalProgram shell;
 
-    private NodeVolume(Program shell) {
+    private NodeVolume(ExternalProgram shell) {
         this.shell = shell;
     }
 
@@ -37,23 +37,23 @@ final class NodeVolume {
      *
      * @throws ComposeException if the node's data is not in a volume that its own project has created
      */
-    static NodeVolume of(Program docker, ComposeNode node) {
-        String[] fields = docker.demand("inspect", "--format", INSPECTED, node.container())
+    static NodeVolume of(ExternalProgram docker, ComposeNode node) {
+        String[] fields = docker.runChecked("inspect", "--format", INSPECT_FORMAT, node.container())
                 .split("\n", -1);
         String project = fields.length < 4 ? "" : fields[2];
         String volume = fields.length < 4 ? "" : fields[3]; // a bind mount has no name
         if (project.isEmpty()
                 || volume.isEmpty()
-                || !docker.demand("volume", "inspect", "--format", "{{index .Labels " + PROJECT + "}}", volume)
+                || !docker.runChecked("volume", "inspect", "--format", "{{index .Labels " + PROJECT + "}}", volume)
                         .strip()
                         .equals(project)) {
             throw new ComposeException(MOUNT_POINT + " of " + node.id() + " is not a volume of its Compose project");
         }
-        List<String> command = new ArrayList<>(docker.beginning());
+        List<String> command = new ArrayList<>(docker.baseCommand());
         command.addAll(List.of("run", "--rm", "--interactive", "--network=none", "--read-only", "--cap-drop=ALL"));
         command.addAll(List.of("--no-healthcheck", "--log-driver=none", "--user=" + fields[1]));
         command.addAll(List.of("--volume=" + volume + ':' + MOUNT_POINT, "--entrypoint=bash", fields[0], "-c"));
-        Program shell = new Program(command);
+        ExternalProgram shell = new ExternalProgram(command);
         if (shell.run("cat \"$0\"", DATA + "/node.properties")
                 .out()
                 .lines()
@@ -83,11 +83,11 @@ final class NodeVolume {
 
     /** Empties the data directory. Other files in the volume, such as backups, stay. */
     void wipe() {
-        shell.demand("find \"$0\" -mindepth 1 -delete", DATA);
+        shell.runChecked("find \"$0\" -mindepth 1 -delete", DATA);
     }
 
     private List<Segment> segmentsNewestFirst() {
-        return shell.demand("find \"$0\" -type f -name 'log_*'", DATA + "/raft")
+        return shell.runChecked("find \"$0\" -type f -name 'log_*'", DATA + "/raft")
                 .lines()
                 .map(SEGMENT::matcher)
                 .filter(Matcher::matches)
@@ -102,11 +102,12 @@ final class NodeVolume {
         try {
             Path copy = Files.createTempFile("registry-chaos-", ".segment");
             try {
-                shell.demandWith(builder -> builder.redirectOutput(copy.toFile()), "cat \"$0\"", segment.path());
+                shell.runCheckedWith(builder -> builder.redirectOutput(copy.toFile()), "cat \"$0\"", segment.path());
                 Optional<byte[]> changed = change.apply(Files.readAllBytes(copy));
                 if (changed.isPresent()) {
                     Files.write(copy, changed.get());
-                    shell.demandWith(builder -> builder.redirectInput(copy.toFile()), "cat 1<>\"$0\"", segment.path());
+                    shell.runCheckedWith(
+                            builder -> builder.redirectInput(copy.toFile()), "cat 1<>\"$0\"", segment.path());
                 }
                 return changed.isPresent();
             } finally {

@@ -19,7 +19,7 @@ final class ClusterLock implements AutoCloseable {
     }
 
     /** Acquires the lock, or throws {@link LocalClusterException} if another command holds it. */
-    static ClusterLock take(StateFolder folder) {
+    static ClusterLock acquire(LocalClusterFolder folder) {
         try {
             Files.createDirectories(folder.root());
             FileChannel channel =

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** Starts background processes that outlive registryctl and its terminal. */
 final class DetachedProcess {
     private static final List<Path> SETSID = List.of(Path.of("/usr/bin/setsid"), Path.of("/bin/setsid"));
-    private static final File NOTHING = new File("/dev/null");
+    private static final File DEV_NULL = new File("/dev/null");
 
     private DetachedProcess() {}
 
@@ -27,9 +27,9 @@ final class DetachedProcess {
             Path pidFile)
             throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
-                        Stream.concat(detached().stream(), command.stream()).toList())
+                        Stream.concat(detachPrefix().stream(), command.stream()).toList())
                 .directory(folder.toFile())
-                .redirectInput(Redirect.from(NOTHING))
+                .redirectInput(Redirect.from(DEV_NULL))
                 .redirectOutput(output)
                 .redirectError(errors);
         builder.environment().putAll(variables);
@@ -40,7 +40,7 @@ final class DetachedProcess {
     }
 
     /** Returns the setsid or nohup prefix that shields a process from Ctrl-C and from a closed terminal. Both keep the pid. */
-    private static List<String> detached() {
+    private static List<String> detachPrefix() {
         return Stream.concat(SETSID.stream(), Stream.of(Path.of("/usr/bin/nohup")))
                 .filter(Files::isExecutable)
                 .findFirst()

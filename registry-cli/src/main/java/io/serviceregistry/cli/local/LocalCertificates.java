@@ -1,7 +1,7 @@
 package io.serviceregistry.cli.local;
 
 import io.serviceregistry.cli.certs.CertsFolder;
-import io.serviceregistry.cli.certs.NodeNames;
+import io.serviceregistry.cli.certs.NodeSubjectAltNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -14,24 +14,24 @@ final class LocalCertificates {
     private LocalCertificates() {}
 
     /** Issues each certificate that is missing, corrupt, about to expire or for another cluster id. Does nothing if TLS is disabled. */
-    static void provide(CertsFolder certs, ClusterPlan plan, Instant now) {
+    static void ensure(CertsFolder certs, LocalClusterSpec plan, Instant now) {
         if (!plan.tls()) {
             return;
         }
-        List<NodeNames> all = plan.nodes().stream()
-                .map(node -> new NodeNames(plan.clusterId(), node.id(), HOSTS))
+        List<NodeSubjectAltNames> all = plan.nodes().stream()
+                .map(node -> new NodeSubjectAltNames(plan.clusterId(), node.id(), HOSTS))
                 .toList();
         if (!certs.hasCa()) {
             certs.init(all, now);
         }
-        List<NodeNames> due = all.stream()
-                .filter(node -> !certs.serves(node, now.plus(RENEW_BEFORE)))
+        List<NodeSubjectAltNames> due = all.stream()
+                .filter(node -> !certs.hasValidFiles(node, now.plus(RENEW_BEFORE)))
                 .toList();
         if (!due.isEmpty()) {
             certs.issue(due, now);
         }
         if (plan.secure()) {
-            new LocalOperator(certs).provide();
+            new LocalOperatorToken(certs).ensure();
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.serviceregistry.cli.local;
 
-import io.serviceregistry.cli.time.Clock;
-import io.serviceregistry.cli.time.Patience;
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.cli.time.PollingDeadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,32 +23,32 @@ import java.util.function.Consumer;
  */
 public final class LocalCluster {
     /** Time allowed for a graceful stop before a node is killed. */
-    static final Duration STOP_LIMIT = Duration.ofSeconds(15);
+    static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(5); // signals are fast unless the OS is swapping
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
+    private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(5); // signals are fast unless the OS is swapping
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private final StateFolder folder;
-    private final ClusterPlan plan;
-    private final Clock clock;
+    private final LocalClusterFolder folder;
+    private final LocalClusterSpec spec;
+    private final CliClock clock;
 
-    private LocalCluster(StateFolder folder, ClusterPlan plan, Clock clock) {
+    private LocalCluster(LocalClusterFolder folder, LocalClusterSpec spec, CliClock clock) {
         this.folder = folder;
-        this.plan = plan;
+        this.spec = spec;
         this.clock = clock;
     }
 
     /** Returns the local cluster in the folder, or empty if there is none. */
-    public static Optional<LocalCluster> find(StateFolder folder, Clock clock) {
-        return folder.findPlan().map(plan -> new LocalCluster(folder, plan, clock));
+    public static Optional<LocalCluster> find(LocalClusterFolder folder, CliClock clock) {
+        return folder.findSpec().map(spec -> new LocalCluster(folder, spec, clock));
     }
 
     /**
      * Returns the local cluster in the folder, creating it if necessary. Once it has data, only its security settings and APIs may change.
      */
-    public static LocalCluster findOrCreate(StateFolder folder, ClusterPlan wanted, Clock clock) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
-            Optional<ClusterPlan> existing = folder.findPlan();
+    public static LocalCluster findOrCreate(LocalClusterFolder folder, LocalClusterSpec wanted, CliClock clock) {
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+            Optional<LocalClusterSpec> existing = folder.findSpec();
             if (existing.isEmpty() || !folder.hasData(existing.get())) {
                 folder.create(wanted);
             } else if (!existing.get()
@@ -77,39 +77,39 @@ public final class LocalCluster {
      * @param steps receives progress messages
      * @return the result for the last node that was attempted
      */
-    public static NodeRestore.Ended restore(
-            StateFolder folder,
-            ClusterPlan wanted,
-            NodeJvm jvm,
+    public static OfflineNodeCommand.Result restore(
+            LocalClusterFolder folder,
+            LocalClusterSpec wanted,
+            NodeCommandLine jvm,
             Path distribution,
             Path backup,
             boolean beside,
-            Clock clock,
+            CliClock clock,
             Consumer<String> steps) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
-            Optional<ClusterPlan> existing = folder.findPlan();
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+            Optional<LocalClusterSpec> existing = folder.findSpec();
             if (existing.isPresent() && folder.hasData(existing.get())) {
                 throw new LocalClusterException("the cluster in " + folder.root()
                         + " has data; restore to another --dir, or delete it with 'cluster down --delete-data'");
             }
             folder.create(wanted);
-            LocalCertificates.provide(folder.certs(), wanted, clock.now());
-            NodeRestore.Ended ended = null;
+            LocalCertificates.ensure(folder.certs(), wanted, clock.now());
+            OfflineNodeCommand.Result result = null;
             for (LocalNode node : wanted.nodes()) {
                 NodeFolder files = folder.of(node);
                 NodeConfigFile.write(wanted, node, files);
-                ended = NodeRestore.run(
+                result = OfflineNodeCommand.run(
                         jvm,
                         distribution,
                         files.config(),
-                        NodeRestore.restore(backup, beside),
+                        OfflineNodeCommand.restore(backup, beside),
                         step -> steps.accept(node.id() + ": " + step));
-                if (!ended.isDone()) {
+                if (!result.isSuccess()) {
                     folder.delete(wanted);
                     break;
                 }
             }
-            return Objects.requireNonNull(ended, "a plan has nodes");
+            return Objects.requireNonNull(result, "a plan has nodes");
         } catch (IOException e) {
             throw new LocalClusterException("cannot write to " + folder.root() + ": " + e.getMessage());
         }
@@ -121,19 +121,19 @@ public final class LocalCluster {
      * @param steps receives progress messages
      * @return the results by node id
      */
-    public Map<String, NodeRestore.Ended> runOffline(
-            NodeJvm jvm, Path distribution, List<String> arguments, Consumer<String> steps) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
+    public Map<String, OfflineNodeCommand.Result> runOffline(
+            NodeCommandLine jvm, Path distribution, List<String> arguments, Consumer<String> steps) {
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
             requireStopped("run 'cluster down' first: the data is kept");
-            LocalCertificates.provide(folder.certs(), plan, clock.now());
-            Map<String, NodeRestore.Ended> results = new TreeMap<>();
-            for (LocalNode node : plan.nodes()) {
+            LocalCertificates.ensure(folder.certs(), spec, clock.now());
+            Map<String, OfflineNodeCommand.Result> results = new TreeMap<>();
+            for (LocalNode node : spec.nodes()) {
                 NodeFolder files = folder.of(node);
-                NodeConfigFile.write(plan, node, files);
-                NodeRestore.Ended ended = NodeRestore.run(
+                NodeConfigFile.write(spec, node, files);
+                OfflineNodeCommand.Result result = OfflineNodeCommand.run(
                         jvm, distribution, files.config(), arguments, step -> steps.accept(node.id() + ": " + step));
-                results.put(node.id(), ended);
-                if (!ended.isDone()) {
+                results.put(node.id(), result);
+                if (!result.isSuccess()) {
                     break;
                 }
             }
@@ -143,8 +143,8 @@ public final class LocalCluster {
         }
     }
 
-    public ClusterPlan plan() {
-        return plan;
+    public LocalClusterSpec spec() {
+        return spec;
     }
 
     /** Returns the folder that holds the cluster's files. */
@@ -153,29 +153,29 @@ public final class LocalCluster {
     }
 
     /** Returns the path of the CA certificate, or empty if the cluster does not use TLS. */
-    public Optional<Path> findRoots() {
-        return plan.tls() ? Optional.of(folder.certs().roots()) : Optional.empty();
+    public Optional<Path> findCaFile() {
+        return spec.tls() ? Optional.of(folder.certs().roots()) : Optional.empty();
     }
 
     /** Returns the path of the operator token, or empty if access control is not enforced or the file is missing. */
     public Optional<Path> findToken() {
-        return plan.secure()
-                ? Optional.of(new LocalOperator(folder.certs()).token()).filter(Files::exists)
+        return spec.secure()
+                ? Optional.of(new LocalOperatorToken(folder.certs()).token()).filter(Files::exists)
                 : Optional.empty();
     }
 
     /** Returns true if any node process is running or paused. If none is, unrelated nodes may be listening on this cluster's ports. */
     public boolean isRunning() {
-        return processes().stream().anyMatch(process -> process.state() != NodeProcess.State.STOPPED);
+        return processes().stream().anyMatch(process -> process.state() != LocalNodeProcess.State.STOPPED);
     }
 
     /** Returns the processes of all nodes, sorted by node id. */
-    public List<NodeProcess> processes() {
-        return plan.nodes().stream().map(this::process).toList();
+    public List<LocalNodeProcess> processes() {
+        return spec.nodes().stream().map(this::process).toList();
     }
 
-    public NodeProcess process(LocalNode node) {
-        return new NodeProcess(plan, node, folder.of(node));
+    public LocalNodeProcess process(LocalNode node) {
+        return new LocalNodeProcess(spec, node, folder.of(node));
     }
 
     /**
@@ -186,97 +186,98 @@ public final class LocalCluster {
      * @param supervision the restart policy for the nodes started now, or empty for no restarts
      * @return the processes that were started
      */
-    public List<NodeProcess> start(
-            List<LocalNode> nodes, NodeJvm jvm, Path distribution, Optional<Supervision> supervision) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
-            LocalCertificates.provide(folder.certs(), plan, clock.now());
+    public List<LocalNodeProcess> start(
+            List<LocalNode> nodes, NodeCommandLine jvm, Path distribution, Optional<RestartPolicy> supervision) {
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+            LocalCertificates.ensure(folder.certs(), spec, clock.now());
             nodes.forEach(this::resumeIfPaused);
             nodes.forEach(node -> process(node).allowRestarts()); // an interrupted command may have disabled them
-            List<NodeProcess> stopped = nodes.stream()
+            List<LocalNodeProcess> stopped = nodes.stream()
                     .map(this::process)
-                    .filter(NodeProcess::isGone)
+                    .filter(LocalNodeProcess::isFullyStopped)
                     .toList();
             if (!stopped.isEmpty() && !Files.isDirectory(distribution)) {
                 throw new LocalClusterException(distribution + " is missing: build it with 'mvn -DskipTests package'");
             }
-            for (NodeProcess process : stopped) {
+            for (LocalNodeProcess process : stopped) {
                 process.findBusyPort().ifPresent(busy -> {
                     throw new LocalClusterException(
                             busy + "; stop it, or choose other ports for a new cluster with --port-offset");
                 });
             }
             stopped.forEach(process -> process.start(jvm, distribution, supervision));
-            stopped.forEach(this::awaitBegun);
+            stopped.forEach(this::awaitStarted);
             return stopped;
         }
     }
 
     /** Kills a node with SIGKILL, as in a crash, and prevents its restart. Returns false if it was already stopped. */
     public boolean kill(LocalNode node) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
-            boolean wasThere = !process(node).isGone();
-            end(List.of(node), OwnedProcess::kill, SIGNAL_LIMIT);
-            return wasThere;
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+            boolean wasRunning = !process(node).isFullyStopped();
+            signalAndAwait(List.of(node), OwnedProcess::kill, SIGNAL_TIMEOUT);
+            return wasRunning;
         }
     }
 
     /** Pauses a node with SIGSTOP. Returns false if it is not running. */
     public boolean pause(LocalNode node) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
             Optional<OwnedProcess> found = process(node).findProcess();
             found.ifPresent(OwnedProcess::pause);
-            return found.isPresent() && await(node, NodeProcess.State.PAUSED);
+            return found.isPresent() && await(node, LocalNodeProcess.State.PAUSED);
         }
     }
 
     /** Resumes a paused node; a running node is not affected. Returns false if the node is stopped. */
     public boolean resume(LocalNode node) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
             resumeIfPaused(node);
-            return process(node).state() == NodeProcess.State.RUNNING;
+            return process(node).state() == LocalNodeProcess.State.RUNNING;
         }
     }
 
     /** Stops all nodes gracefully and concurrently, and kills any that do not stop in time. */
     public StopReport stopAll() {
-        return stop(plan.nodes());
+        return stop(spec.nodes());
     }
 
     /** Stops the given nodes gracefully and concurrently, and kills any that do not stop in time. They are not restarted. */
     public StopReport stop(List<LocalNode> nodes) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
-            List<LocalNode> running =
-                    nodes.stream().filter(node -> !process(node).isGone()).toList();
-            List<LocalNode> stubborn = end(running, LocalCluster::askToStop, STOP_LIMIT);
-            List<LocalNode> immortal = end(stubborn, OwnedProcess::kill, SIGNAL_LIMIT);
-            if (!immortal.isEmpty()) {
-                throw new LocalClusterException("still running after SIGKILL: " + String.join(", ", ids(immortal)));
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+            List<LocalNode> running = nodes.stream()
+                    .filter(node -> !process(node).isFullyStopped())
+                    .toList();
+            List<LocalNode> timedOut = signalAndAwait(running, LocalCluster::requestStop, STOP_TIMEOUT);
+            List<LocalNode> survivors = signalAndAwait(timedOut, OwnedProcess::kill, SIGNAL_TIMEOUT);
+            if (!survivors.isEmpty()) {
+                throw new LocalClusterException("still running after SIGKILL: " + String.join(", ", ids(survivors)));
             }
-            return new StopReport(ids(running), ids(stubborn));
+            return new StopReport(ids(running), ids(timedOut));
         }
     }
 
     /** Deletes every file of the cluster. All nodes must be stopped. */
     public void delete() {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
             requireStopped("nothing was deleted");
-            folder.delete(plan);
+            folder.delete(spec);
         }
     }
 
     /** Saves a spec with different ports and returns the updated cluster. All nodes must be stopped. */
-    public LocalCluster moved(ClusterPlan elsewhere) {
-        try (ClusterLock lock = ClusterLock.take(folder)) {
+    public LocalCluster moved(LocalClusterSpec movedSpec) {
+        try (ClusterLock lock = ClusterLock.acquire(folder)) {
             requireStopped("nothing was moved");
-            folder.create(elsewhere);
-            return new LocalCluster(folder, elsewhere, clock);
+            folder.create(movedSpec);
+            return new LocalCluster(folder, movedSpec, clock);
         }
     }
 
-    private void requireStopped(String otherwise) {
-        for (NodeProcess process : processes()) {
-            if (!process.isGone()) {
-                throw new LocalClusterException(process.node().id() + " is running; " + otherwise);
+    private void requireStopped(String advice) {
+        for (LocalNodeProcess process : processes()) {
+            if (!process.isFullyStopped()) {
+                throw new LocalClusterException(process.node().id() + " is running; " + advice);
             }
         }
     }
@@ -284,20 +285,20 @@ public final class LocalCluster {
     private void resumeIfPaused(LocalNode node) {
         process(node).findProcess().filter(OwnedProcess::isPaused).ifPresent(paused -> {
             paused.resume();
-            await(node, NodeProcess.State.RUNNING);
+            await(node, LocalNodeProcess.State.RUNNING);
         });
     }
 
     /** Waits until a node's process reaches the given state, because signals take effect asynchronously. */
-    private boolean await(LocalNode node, NodeProcess.State state) {
-        return Patience.of(clock, SIGNAL_LIMIT, LOOK_INTERVAL)
+    private boolean await(LocalNode node, LocalNodeProcess.State state) {
+        return PollingDeadline.of(clock, SIGNAL_TIMEOUT, POLL_INTERVAL)
                 .await(() -> process(node).state() == state);
     }
 
     /** Waits until a newly started supervisor has started its node. */
-    private void awaitBegun(NodeProcess process) {
-        Patience.of(clock, SIGNAL_LIMIT, LOOK_INTERVAL)
-                .await(() -> process.state() != NodeProcess.State.STOPPED || !process.isSupervised());
+    private void awaitStarted(LocalNodeProcess process) {
+        PollingDeadline.of(clock, SIGNAL_TIMEOUT, POLL_INTERVAL)
+                .await(() -> process.state() != LocalNodeProcess.State.STOPPED || !process.isSupervised());
     }
 
     /**
@@ -307,22 +308,22 @@ public final class LocalCluster {
      * @param signal sent once to each node process that is found
      * @return the nodes whose process or supervisor is still running at the timeout
      */
-    private List<LocalNode> end(List<LocalNode> nodes, Consumer<OwnedProcess> signal, Duration limit) {
-        nodes.forEach(node -> process(node).keepStopped());
+    private List<LocalNode> signalAndAwait(List<LocalNode> nodes, Consumer<OwnedProcess> signal, Duration limit) {
+        nodes.forEach(node -> process(node).disableRestarts());
         List<LocalNode> left = new ArrayList<>(nodes);
-        Set<Long> told = new HashSet<>();
-        Patience.of(clock, limit, LOOK_INTERVAL).await(() -> {
-            left.removeIf(node -> process(node).isGone());
+        Set<Long> signalled = new HashSet<>();
+        PollingDeadline.of(clock, limit, POLL_INTERVAL).await(() -> {
+            left.removeIf(node -> process(node).isFullyStopped());
             left.forEach(node -> process(node)
                     .findProcess()
-                    .filter(process -> told.add(process.pid()))
+                    .filter(process -> signalled.add(process.pid()))
                     .ifPresent(signal));
             return left.isEmpty();
         });
         return left;
     }
 
-    private static void askToStop(OwnedProcess process) {
+    private static void requestStop(OwnedProcess process) {
         process.terminate();
         process.resume(); // a paused process handles SIGTERM only after SIGCONT
     }

@@ -14,8 +14,9 @@ public record LocalNode(int number, int portOffset) {
     public static final String HOST = "127.0.0.1";
 
     public LocalNode {
-        if (number < 1 || number > ClusterPlan.MAX_NODES) {
-            throw new IllegalArgumentException("number: " + number + " (expected: 1.." + ClusterPlan.MAX_NODES + ')');
+        if (number < 1 || number > LocalClusterSpec.MAX_NODES) {
+            throw new IllegalArgumentException(
+                    "number: " + number + " (expected: 1.." + LocalClusterSpec.MAX_NODES + ')');
         }
     }
 

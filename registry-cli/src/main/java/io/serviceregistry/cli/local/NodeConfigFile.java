@@ -12,12 +12,14 @@ final class NodeConfigFile {
     private NodeConfigFile() {}
 
     /** Writes a node's configuration file, replacing any existing one. */
-    static void write(ClusterPlan plan, LocalNode node, NodeFolder folder) throws IOException {
+    static void write(LocalClusterSpec plan, LocalNode node, NodeFolder folder) throws IOException {
         Files.createDirectories(folder.root());
         String tls = plan.tls() ? tls(folder.certs(), node) : "";
         String auth = plan.secure()
                 ? "auth:\n  mode: closed\n  operators: "
-                        + quoted(new LocalOperator(folder.certs()).operators().toString()) + '\n'
+                        + quoted(new LocalOperatorToken(folder.certs())
+                                .operators()
+                                .toString()) + '\n'
                 : "";
         String checks = "checks:\n  allow: loopback\n"; // a local cluster's services run on loopback too
         Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth + checks + apis(plan, node));
@@ -27,7 +29,7 @@ final class NodeConfigFile {
      * Returns the YAML for the optional APIs. An environment variable can also enable one; Consul and Eureka then share the HTTP port, but
      * DNS always needs its own port on each node.
      */
-    static String apis(ClusterPlan plan, LocalNode node) {
+    static String apis(LocalClusterSpec plan, LocalNode node) {
         if (!plan.allApis()) {
             int port = LocalApi.DNS.port(node);
             return port > LocalApi.MAX_PORT ? "" : "dns: {port: " + port + "}\n";
@@ -38,7 +40,7 @@ final class NodeConfigFile {
     }
 
     /** Returns a node's base configuration as YAML: the member list shared by all nodes, then the node's own settings. */
-    static String yaml(ClusterPlan plan, LocalNode node, Path data) {
+    static String yaml(LocalClusterSpec plan, LocalNode node, Path data) {
         StringBuilder yaml = new StringBuilder("# Written by registryctl; replaced at every start of the node.\n");
         yaml.append("cluster:\n  id: ").append(plan.clusterId()).append("\n  members:\n");
         for (LocalNode member : plan.nodes()) {

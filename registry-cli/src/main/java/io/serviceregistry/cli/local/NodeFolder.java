@@ -25,7 +25,7 @@ public record NodeFolder(Path root) {
     }
 
     /** Returns the previous log file, which was rotated because of its size. */
-    public Path olderLog() {
+    public Path rotatedLog() {
         return root.resolve("node.log.1");
     }
 
@@ -60,7 +60,7 @@ public record NodeFolder(Path root) {
     }
 
     /** Returns the marker file whose existence prevents the supervisor from restarting the node. */
-    public Path keepStopped() {
+    public Path keepStoppedMarker() {
         return root.resolve("keep-stopped");
     }
 
@@ -71,6 +71,6 @@ public record NodeFolder(Path root) {
 
     /** Returns the certificate folder of the node's cluster. */
     CertsFolder certs() {
-        return new CertsFolder(root.resolveSibling(StateFolder.CERTS));
+        return new CertsFolder(root.resolveSibling(LocalClusterFolder.CERTS));
     }
 }

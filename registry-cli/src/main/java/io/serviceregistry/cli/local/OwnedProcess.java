@@ -27,9 +27,10 @@ final class OwnedProcess {
     }
 
     /** Returns the process in the pid file, or empty if it has exited or the pid now belongs to another process. */
-    static Optional<OwnedProcess> find(Path pidFile, String mark) {
+    static Optional<OwnedProcess> find(Path pidFile, String markerArgument) {
         return PidFile.read(pidFile)
-                .flatMap(file -> ProcessHandle.of(file.pid()).filter(handle -> isOurs(handle, file.started(), mark)))
+                .flatMap(file ->
+                        ProcessHandle.of(file.pid()).filter(handle -> matches(handle, file.started(), markerArgument)))
                 .filter(handle -> isAlive(handle.pid()))
                 .map(OwnedProcess::new);
     }
@@ -62,14 +63,14 @@ final class OwnedProcess {
         signal("CONT");
     }
 
-    private static boolean isOurs(ProcessHandle handle, Instant started, String mark) {
+    private static boolean matches(ProcessHandle handle, Instant started, String markerArgument) {
         ProcessHandle.Info seen = handle.info();
         Optional<Instant> start = seen.startInstant();
         if (start.isEmpty() || Duration.between(started, start.get()).abs().compareTo(START_TOLERANCE) > 0) {
             return false;
         }
         Optional<List<String>> arguments = seen.arguments().map(Arrays::asList);
-        return arguments.isEmpty() || arguments.get().contains(mark);
+        return arguments.isEmpty() || arguments.get().contains(markerArgument);
     }
 
     /** Returns false if the process has exited, including a zombie process that still has a pid. */

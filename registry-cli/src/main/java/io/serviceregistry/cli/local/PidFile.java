@@ -30,8 +30,8 @@ record PidFile(long pid, Instant started) {
 
     /** Writes the pid file atomically. */
     void write(Path file) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(draft, "pid=" + pid + "\nstarted=" + started.toEpochMilli() + "\n");
-        Files.move(draft, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.writeString(temporary, "pid=" + pid + "\nstarted=" + started.toEpochMilli() + "\n");
+        Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     }
 }

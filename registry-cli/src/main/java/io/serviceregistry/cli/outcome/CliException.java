@@ -4,7 +4,7 @@ package io.serviceregistry.cli.outcome;
 public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final ExitCode exitCode;
+    private final CliExitCode exitCode;
     private final String reason;
 
     /**
@@ -14,13 +14,13 @@ public final class CliException extends RuntimeException {
      * @param reason a stable error code in the style of the server's, such as {@code NO_ADDRESS}
      * @param message one line that states the cause and the remedy
      */
-    public CliException(ExitCode exitCode, String reason, String message) {
+    public CliException(CliExitCode exitCode, String reason, String message) {
         super(message);
         this.exitCode = exitCode;
         this.reason = reason;
     }
 
-    public ExitCode exitCode() {
+    public CliExitCode exitCode() {
         return exitCode;
     }
 

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.serviceregistry.cli.certs.CertsException;
 import io.serviceregistry.cli.compose.ComposeException;
 import io.serviceregistry.cli.local.LocalClusterException;
-import io.serviceregistry.cli.output.Printable;
-import io.serviceregistry.cli.text.Redacted;
+import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.text.SecretRedactor;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
@@ -22,53 +22,53 @@ import java.util.TreeMap;
  * @param exitCode the exit code of the process
  * @param reason the stable error code, from the server or from {@code registryctl}
  * @param message a human-readable line
- * @param particulars further details, such as the invalid field, its value and the violated rule
+ * @param details further details, such as the invalid field, its value and the violated rule
  */
-public record ErrorReport(ExitCode exitCode, String reason, String message, Map<String, String> particulars) {
+public record ErrorReport(CliExitCode exitCode, String reason, String message, Map<String, String> details) {
     /** Redacts the message and the details, because they may quote an invalid argument that contains a token or a password. */
     public ErrorReport {
-        message = Redacted.message(message);
-        particulars = new TreeMap<>(particulars);
-        particulars.replaceAll((name, value) -> Redacted.message(value));
+        message = SecretRedactor.message(message);
+        details = new TreeMap<>(details);
+        details.replaceAll((name, value) -> SecretRedactor.message(value));
     }
 
     /** Returns the report for any exception. */
     public static ErrorReport of(Throwable thrown) {
-        if (thrown instanceof RegistryException refused) {
+        if (thrown instanceof RegistryException failure) {
             return new ErrorReport(
-                    exitCode(refused),
-                    refused.reason().name(),
-                    withHint(refused),
-                    new TreeMap<>(refused.details().metadata()));
+                    exitCode(failure),
+                    failure.reason().name(),
+                    withHint(failure),
+                    new TreeMap<>(failure.details().metadata()));
         }
-        if (thrown instanceof CliException own) {
-            return new ErrorReport(own.exitCode(), own.reason(), oneLine(own), Map.of());
+        if (thrown instanceof CliException cli) {
+            return new ErrorReport(cli.exitCode(), cli.reason(), oneLine(cli), Map.of());
         }
-        if (thrown instanceof IllegalArgumentException wrong) {
+        if (thrown instanceof IllegalArgumentException invalid) {
             return usage(Objects.requireNonNullElse(
-                    wrong.getMessage(), wrong.toString())); // an argument that the client library rejected
+                    invalid.getMessage(), invalid.toString())); // an argument that the client library rejected
         }
         if (thrown instanceof ComposeException compose) {
-            return new ErrorReport(ExitCode.FAILED, "COMPOSE", oneLine(compose), Map.of());
+            return new ErrorReport(CliExitCode.FAILED, "COMPOSE", oneLine(compose), Map.of());
         }
         if (thrown instanceof CertsException certs) {
-            return new ErrorReport(ExitCode.FAILED, "CERTS", firstLine(certs), Map.of());
+            return new ErrorReport(CliExitCode.FAILED, "CERTS", firstLine(certs), Map.of());
         }
         if (thrown instanceof LocalClusterException local) {
-            return new ErrorReport(ExitCode.FAILED, "LOCAL_CLUSTER", oneLine(local), Map.of());
+            return new ErrorReport(CliExitCode.FAILED, "LOCAL_CLUSTER", oneLine(local), Map.of());
         }
         return new ErrorReport(
-                ExitCode.FAILED, "UNEXPECTED", thrown.getClass().getSimpleName() + ": " + oneLine(thrown), Map.of());
+                CliExitCode.FAILED, "UNEXPECTED", thrown.getClass().getSimpleName() + ": " + oneLine(thrown), Map.of());
     }
 
     /** Returns the report for an invalid command line. */
     public static ErrorReport usage(String message) {
-        return new ErrorReport(ExitCode.USAGE, "USAGE", message, Map.of());
+        return new ErrorReport(CliExitCode.USAGE, "USAGE", message, Map.of());
     }
 
     /** Returns the error as one human-readable line. */
     public String line() {
-        return "registryctl: " + Printable.of(message);
+        return "registryctl: " + TerminalEscaper.escape(message);
     }
 
     /** Returns {@code {"error":{"reason":...,"message":...,"exit_code":...}}}, plus details such as {@code field} if known. */
@@ -78,26 +78,26 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
         error.put("reason", reason);
         error.put("message", message);
         error.put("exit_code", exitCode.number());
-        particulars.forEach((name, value) -> error.putIfAbsent(name, TextNode.valueOf(value)));
+        details.forEach((name, value) -> error.putIfAbsent(name, TextNode.valueOf(value)));
         return json;
     }
 
-    private static ExitCode exitCode(RegistryException refused) {
-        if (refused.outcome() == Outcome.INDETERMINATE) {
-            return ExitCode.INDETERMINATE;
+    private static CliExitCode exitCode(RegistryException failure) {
+        if (failure.outcome() == Outcome.INDETERMINATE) {
+            return CliExitCode.INDETERMINATE;
         }
-        ErrorReason reason = refused.reason();
+        ErrorReason reason = failure.reason();
         return switch (reason) {
-            case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED -> ExitCode.USAGE;
+            case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED -> CliExitCode.USAGE;
             case INSTANCE_NOT_FOUND,
                     LEASE_UNKNOWN,
                     OVERRIDE_NOT_FOUND,
                     MEMBER_NOT_FOUND,
                     GRANT_NOT_FOUND,
-                    CHECK_NOT_FOUND -> ExitCode.NOT_FOUND;
-            case UNAUTHENTICATED, PERMISSION_DENIED -> ExitCode.REFUSED;
-            case LEASE_REPLACED -> ExitCode.FENCED;
-            case INDETERMINATE, REQUEST_TOO_OLD -> ExitCode.INDETERMINATE;
+                    CHECK_NOT_FOUND -> CliExitCode.NOT_FOUND;
+            case UNAUTHENTICATED, PERMISSION_DENIED -> CliExitCode.REFUSED;
+            case LEASE_REPLACED -> CliExitCode.FENCED;
+            case INDETERMINATE, REQUEST_TOO_OLD -> CliExitCode.INDETERMINATE;
             case NO_LEADER,
                     NOT_READY,
                     NO_QUORUM,
@@ -110,7 +110,7 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
                     TOO_MANY_WATCHES,
                     WATCH_TOO_SLOW,
                     PERMISSION_CHANGED,
-                    TOO_MANY_REQUESTS_REMEMBERED -> ExitCode.UNAVAILABLE;
+                    TOO_MANY_REQUESTS_REMEMBERED -> CliExitCode.UNAVAILABLE;
             case INSTANCE_EXISTS,
                     REVISION_MISMATCH,
                     TOO_MANY_INSTANCES,
@@ -124,14 +124,14 @@ public record ErrorReport(ExitCode exitCode, String reason, String message, Map<
                     FEATURE_LEVEL_TOO_LOW,
                     INTERNAL,
                     CANCELLED,
-                    UNRECOGNIZED -> ExitCode.FAILED;
+                    UNRECOGNIZED -> CliExitCode.FAILED;
         };
     }
 
     /** Returns the message with a hint at the option that may fix the error. {@code --timeout} is suggested only if no response arrived. */
-    private static String withHint(RegistryException refused) {
-        String line = oneLine(refused);
-        if (refused.reason() == ErrorReason.UNAUTHENTICATED) {
+    private static String withHint(RegistryException failure) {
+        String line = oneLine(failure);
+        if (failure.reason() == ErrorReason.UNAUTHENTICATED) {
             return line + "; provide a token with --token-file, REGISTRY_TOKEN_FILE or REGISTRY_TOKEN";
         }
         if (line.contains("requires TLS")) {

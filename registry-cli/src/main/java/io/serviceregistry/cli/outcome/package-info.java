@@ -1,7 +1,7 @@
 /**
  * Exit codes and error reports of {@code registryctl}.
  *
- * <p>Exit codes and error reasons are a stable interface for scripts, documented in {@code docs/cli.md}.
+ * <p>Exit codes and error reasons are a stable interface for scripts, documented in {@code docs/reference/cli.md}.
  */
 @NullMarked
 package io.serviceregistry.cli.outcome;

@@ -11,29 +11,29 @@ import java.util.Map;
  */
 public final class Terminal {
     /** ANSI sequence that moves the cursor to the start of the line and erases the line. */
-    private static final String NEW_START = "\r\u001b[K";
+    private static final String CLEAR_LINE = "\r\u001b[K";
 
     private final PrintStream out;
     private final PrintStream err;
-    private final Style style;
-    private final boolean live;
-    private boolean lineInPlace;
+    private final ColorMode style;
+    private final boolean interactive;
+    private boolean progressShown;
 
     /** Creates a terminal that prints to the given streams and never overwrites a line. */
-    public Terminal(PrintStream out, PrintStream err, Style style) {
+    public Terminal(PrintStream out, PrintStream err, ColorMode style) {
         this(out, err, style, false);
     }
 
     /**
      * Creates a terminal that prints to the given streams.
      *
-     * @param live whether {@code err} is an interactive terminal on which a line can be overwritten
+     * @param interactive whether {@code err} is an interactive terminal on which a line can be overwritten
      */
-    public Terminal(PrintStream out, PrintStream err, Style style, boolean live) {
+    public Terminal(PrintStream out, PrintStream err, ColorMode style, boolean interactive) {
         this.out = out;
         this.err = err;
         this.style = style;
-        this.live = live;
+        this.interactive = interactive;
     }
 
     /**
@@ -50,62 +50,62 @@ public final class Terminal {
         return new Terminal(
                 new PrintStream(System.out, true, StandardCharsets.UTF_8),
                 new PrintStream(System.err, true, StandardCharsets.UTF_8),
-                colour ? Style.COLOURED : Style.PLAIN,
+                colour ? ColorMode.COLOURED : ColorMode.PLAIN,
                 isErrorTty && capable);
     }
 
     /** Returns whether standard output uses colors. */
-    public Style style() {
+    public ColorMode style() {
         return style;
     }
 
     /** Prints a line of a result to standard output. */
-    public void answer(String line) {
-        endLine();
+    public void print(String line) {
+        clearProgress();
         out.println(line);
     }
 
     /** Prints the lines of a result to standard output. */
-    public void answer(List<String> lines) {
-        endLine();
+    public void print(List<String> lines) {
+        clearProgress();
         lines.forEach(out::println);
     }
 
     /** Prints a table to standard output. */
-    public void answer(Table table) {
-        answer(table.lines(style));
+    public void print(TextTable table) {
+        print(table.lines(style));
     }
 
     /** Prints a progress or error message to standard error. */
     public void notice(String line) {
-        endLine();
+        clearProgress();
         err.println(line);
     }
 
     /** Returns whether standard error is an interactive terminal that supports {@link #overwrite}. */
-    boolean isLive() {
-        return live;
+    boolean isInteractive() {
+        return interactive;
     }
 
     /** Prints a progress line that replaces the previous one. */
     void overwrite(String line) {
-        err.print(NEW_START + line);
+        err.print(CLEAR_LINE + line);
         err.flush();
-        lineInPlace = true;
+        progressShown = true;
     }
 
     /** Erases the progress line, if one is shown. */
-    void endLine() {
-        if (lineInPlace) {
-            err.print(NEW_START);
+    void clearProgress() {
+        if (progressShown) {
+            err.print(CLEAR_LINE);
             err.flush();
-            lineInPlace = false;
+            progressShown = false;
         }
     }
 
     /** Prints the stack trace of an exception to standard error, for {@code --verbose}. */
-    public void trace(Throwable thrown) {
-        endLine();
+    public void printStackTrace(Throwable thrown) {
+        clearProgress();
         thrown.printStackTrace(err);
     }
 }

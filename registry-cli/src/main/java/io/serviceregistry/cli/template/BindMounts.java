@@ -38,14 +38,14 @@ final class BindMounts {
         Set<String> seen = new HashSet<>();
         List<Mount> own = read(proc.resolve("self"), seen);
         String path = file.toString();
-        Optional<Mount> holder = own.stream()
+        Optional<Mount> enclosing = own.stream()
                 .filter(mount -> (path + '/').startsWith(asFolder(mount.point())))
                 .reduce((earlier, later) ->
                         later.point().length() >= earlier.point().length() ? later : earlier);
-        if (holder.isEmpty()) {
+        if (enclosing.isEmpty()) {
             return false;
         }
-        Mount parent = holder.get();
+        Mount parent = enclosing.get();
         if (parent.point().equals(path)) {
             return true;
         }

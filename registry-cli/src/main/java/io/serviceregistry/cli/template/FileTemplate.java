@@ -5,7 +5,7 @@ import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.MustacheException;
 import com.samskivert.mustache.Template;
 import io.serviceregistry.cli.outcome.CliException;
-import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ViewQuery;
 import java.util.ArrayDeque;
@@ -31,14 +31,14 @@ public final class FileTemplate {
     private static final Pattern SERVICE = Pattern.compile("service\\s+(?:([^\\s/]+)/)?([^\\s/]+)(?:\\s+(.+))?");
     private static final Pattern SERVICES = Pattern.compile("services(?:\\s+([^\\s/]+)/)?(?:\\s+(.+))?");
     private static final Pattern SERVICE_TAG = Pattern.compile("\\{\\{([#^/])\\s*(services?(?:\\s[^}]*)?)}}");
-    private static final Set<String> OF_THE_LIBRARY = Set.of(".", "this", "-first", "-last", "-index");
+    private static final Set<String> BUILT_IN_NAMES = Set.of(".", "this", "-first", "-last", "-index");
 
     private static final Mustache.Compiler COMPILER = Mustache.compiler()
             .escapeHTML(false)
             .strictSections(true)
-            .nullValue(InstanceValues.BLANK)
+            .nullValue(InstanceVariables.PLACEHOLDER)
             // {{.}} on a whole instance or endpoint renders as the placeholder.
-            .withFormatter(value -> value instanceof Map ? InstanceValues.BLANK : value.toString())
+            .withFormatter(value -> value instanceof Map ? InstanceVariables.PLACEHOLDER : value.toString())
             .withCollector(
                     new BasicCollector() { // only maps and lists; the default calls methods by reflection
                         @Override
@@ -60,23 +60,23 @@ public final class FileTemplate {
      */
     public FileTemplate(String source, String text, String namespace) {
         this.source = source;
-        TagSyntax.findBroken(text, InstanceValues::has).ifPresent(broken -> {
-            throw wrong(broken);
+        MustacheTagChecker.findBroken(text, InstanceVariables::has).ifPresent(broken -> {
+            throw invalid(broken);
         });
         try {
-            this.template = COMPILER.compile(withFullEnds(text));
+            this.template = COMPILER.compile(expandClosingTags(text));
         } catch (MustacheException | IndexOutOfBoundsException e) {
-            throw wrong(String.valueOf(e.getMessage()));
+            throw invalid(String.valueOf(e.getMessage()));
         }
-        template.visit(new Tags(namespace));
+        template.visit(new TagVisitor(namespace));
         if (sections.isEmpty()) {
-            throw wrong("no service is named (expected: a section such as {{#service payments}} or {{#services}})");
+            throw invalid("no service is named (expected: a section such as {{#service payments}} or {{#services}})");
         }
         InstanceSpec sample = InstanceSpec.of("sample", "1", "http://127.0.0.1:1");
         List.of(
-                        Selection.ofHealthy(List.of()),
-                        Selection.ofHealthy(List.of(sample)),
-                        new Selection(List.of(sample.key()), List.of()))
+                        SectionInstances.ofHealthy(List.of()),
+                        SectionInstances.ofHealthy(List.of(sample)),
+                        new SectionInstances(List.of(sample.key()), List.of()))
                 .forEach(trial -> render(query -> trial, warning -> {}));
     }
 
@@ -85,49 +85,49 @@ public final class FileTemplate {
         return List.copyOf(sections.values());
     }
 
-    String render(Function<ViewQuery, Selection> selections, Consumer<String> warnings) {
+    String render(Function<ViewQuery, SectionInstances> selections, Consumer<String> warnings) {
         Map<String, Object> services = new HashMap<>();
         sections.forEach((section, query) -> {
-            Selection selection = selections.apply(query);
+            SectionInstances selection = selections.apply(query);
             services.put(
                     section,
                     query.service().isEmpty()
-                            ? ServiceValues.of(selection.registered(), selection.healthy(), names, warnings)
-                            : InstanceValues.of(selection.healthy(), names, warnings));
+                            ? ServiceVariables.of(selection.registered(), selection.healthy(), names, warnings)
+                            : InstanceVariables.of(selection.healthy(), names, warnings));
         });
         try {
             return template.execute(services);
         } catch (MustacheException.Context e) {
-            throw wrong("line " + e.lineNo + ": '" + e.key + "' (expected: within a section "
-                    + (e.key.equals(ServiceValues.INSTANCES)
+            throw invalid("line " + e.lineNo + ": '" + e.key + "' (expected: within a section "
+                    + (e.key.equals(ServiceVariables.INSTANCES)
                             ? "{{#services}})"
                             : "{{#service NAME}} or {{#instances}})"));
         }
     }
 
     /** Expands the short closing tags of service sections, because Mustache requires a closing tag to repeat the name and selector. */
-    private static String withFullEnds(String text) {
+    private static String expandClosingTags(String text) {
         Deque<String> open = new ArrayDeque<>();
         return SERVICE_TAG.matcher(text).replaceAll(tag -> {
             if (!tag.group(1).equals("/")) {
                 open.push(tag.group(2));
                 return "$0";
             }
-            String begun = open.poll();
-            return begun != null && tag.group(2).strip().equals(begun.split("\\s", 2)[0])
-                    ? Matcher.quoteReplacement("{{/" + begun + "}}")
+            String opening = open.poll();
+            return opening != null && tag.group(2).strip().equals(opening.split("\\s", 2)[0])
+                    ? Matcher.quoteReplacement("{{/" + opening + "}}")
                     : "$0";
         });
     }
 
-    private CliException wrong(String what) {
-        return new CliException(ExitCode.USAGE, "BAD_TEMPLATE", source + ": " + what);
+    private CliException invalid(String what) {
+        return new CliException(CliExitCode.USAGE, "BAD_TEMPLATE", source + ": " + what);
     }
 
-    private final class Tags implements Mustache.Visitor {
+    private final class TagVisitor implements Mustache.Visitor {
         private final String namespace;
 
-        Tags(String namespace) {
+        TagVisitor(String namespace) {
             this.namespace = namespace;
         }
 
@@ -136,11 +136,11 @@ public final class FileTemplate {
 
         @Override
         public void visitVariable(String name) {
-            if (name.equals("tags") || name.equals(ServiceValues.INSTANCES) || name.startsWith("endpoint.")) {
-                throw wrong("'" + name + "' is not a scalar (expected: a section, such as {{#tags}}{{.}}{{/tags}} or"
+            if (name.equals("tags") || name.equals(ServiceVariables.INSTANCES) || name.startsWith("endpoint.")) {
+                throw invalid("'" + name + "' is not a scalar (expected: a section, such as {{#tags}}{{.}}{{/tags}} or"
                         + " {{#endpoint.admin}}{{port}}{{/endpoint.admin}})");
             }
-            note(name);
+            recordName(name);
         }
 
         @Override
@@ -159,8 +159,8 @@ public final class FileTemplate {
                         ViewQuery.of(service.group(2))
                                 .inNamespace(Objects.requireNonNullElse(service.group(1), namespace))
                                 .withSelector(Objects.requireNonNullElse(service.group(3), "")));
-            } else if (!name.equals(ServiceValues.INSTANCES)) {
-                note(name);
+            } else if (!name.equals(ServiceVariables.INSTANCES)) {
+                recordName(name);
             }
             return true;
         }
@@ -172,7 +172,7 @@ public final class FileTemplate {
 
         @Override
         public boolean visitInclude(String name) {
-            throw wrong("'" + name + "' is a partial (expected: a self-contained template)");
+            throw invalid("'" + name + "' is a partial (expected: a self-contained template)");
         }
 
         @Override
@@ -185,12 +185,12 @@ public final class FileTemplate {
             return visitInclude(name);
         }
 
-        private void note(String name) {
-            if (InstanceValues.has(name)) {
+        private void recordName(String name) {
+            if (InstanceVariables.has(name)) {
                 names.add(name);
-            } else if (!OF_THE_LIBRARY.contains(name)) {
-                throw wrong("'" + name + "' (expected: a section 'service NAME' or 'services', and within it "
-                        + InstanceValues.NAMES + ')');
+            } else if (!BUILT_IN_NAMES.contains(name)) {
+                throw invalid("'" + name + "' (expected: a section 'service NAME' or 'services', and within it "
+                        + InstanceVariables.NAMES + ')');
             }
         }
     }

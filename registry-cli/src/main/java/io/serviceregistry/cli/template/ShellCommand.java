@@ -1,7 +1,7 @@
 package io.serviceregistry.cli.template;
 
 import io.serviceregistry.cli.outcome.CliException;
-import io.serviceregistry.cli.outcome.ExitCode;
+import io.serviceregistry.cli.outcome.CliExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +51,8 @@ public record ShellCommand(String option, String command, Duration timeout, Opti
 
     private CliException failed(String how) {
         return new CliException(
-                ExitCode.FAILED, option.toUpperCase(Locale.ROOT) + "_FAILED", "the command of --" + option + ' ' + how);
+                CliExitCode.FAILED,
+                option.toUpperCase(Locale.ROOT) + "_FAILED",
+                "the command of --" + option + ' ' + how);
     }
 }

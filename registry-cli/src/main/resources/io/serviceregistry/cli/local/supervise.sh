@@ -1,5 +1,5 @@
 #!/bin/sh
-# Supervises one node of a local cluster and restarts it if it exits unexpectedly; see docs/cli.md. registryctl writes
+# Supervises one node of a local cluster and restarts it if it exits unexpectedly; see docs/reference/cli.md. registryctl writes
 # this script each time it starts the node, and runs it in a new session. If the file keep-stopped exists, the script
 # exits when the node does, or instead of the next restart. It neither receives nor sends signals.
 set -u

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent;
 
-import static io.serviceregistry.cli.agent.Processes.soon;
+import static io.serviceregistry.cli.agent.TestProcesses.eventually;
 import static io.serviceregistry.client.EffectiveStatus.DOWN;
 import static io.serviceregistry.client.EffectiveStatus.DRAINING;
 import static io.serviceregistry.client.EffectiveStatus.LAPSED;
@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.cli.agent.docker.ManualDocker;
+import io.serviceregistry.cli.agent.docker.FakeDockerEngine;
 import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
@@ -33,7 +33,7 @@ import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
-import io.serviceregistry.node.testkit.RecordingFaults;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -80,7 +80,7 @@ class AgentClusterTest {
     private static Node node;
     private static RegistryClient client;
     private static AgentProcess agent;
-    private static @Nullable AgentProcess latecomer;
+    private static @Nullable AgentProcess lateAgent;
 
     @BeforeAll
     static void start() throws Exception {
@@ -95,7 +95,7 @@ class AgentClusterTest {
             node: {id: n1, data-dir: "%s"}
             lease: {grace: 1m}
             """.formatted(address(), ports.get(1), ports.get(2), ports.get(3), folder.resolve("data")), Map.of());
-        node = Node.start(config, new RecordingFaults());
+        node = Node.start(config, new RecordingFaultHandler());
         client = RegistryClient.builder()
                 .addresses(address())
                 .callDeadline(Duration.ofMinutes(1))
@@ -104,14 +104,14 @@ class AgentClusterTest {
 
     @AfterAll
     static void stop() {
-        Stream.concat(Stream.of(agent), Stream.ofNullable(latecomer))
+        Stream.concat(Stream.of(agent), Stream.ofNullable(lateAgent))
                 .forEach(each -> each.process.destroyForcibly().onExit().join());
         client.close();
         assertThat(node.stop()).isEmpty();
     }
 
     @Test
-    void nginxIsUpOnlyWhileItAnswers() throws Exception {
+    void nginxIsUpOnlyWhileItResponds() throws Exception {
         assumeTrue(
                 new ProcessBuilder("sh", "-c", "nginx -v").start().waitFor() == 0,
                 "SKIPPED: nginx is not installed (Debian: apt-get install nginx)");
@@ -135,10 +135,10 @@ class AgentClusterTest {
                 new ProcessBuilder("nginx", "-e", "stderr", "-p", folder.toString(), "-c", "nginx.conf").start();
         try {
             awaitStatus("nginx", UP);
-            Processes.signal("STOP", nginx);
+            TestProcesses.signal("STOP", nginx);
             new Socket("127.0.0.1", port).close(); // the frozen process still accepts connections
             awaitStatus("nginx", DOWN);
-            Processes.signal("CONT", nginx);
+            TestProcesses.signal("CONT", nginx);
             awaitStatus("nginx", UP);
         } finally {
             nginx.destroyForcibly().waitFor();
@@ -147,7 +147,7 @@ class AgentClusterTest {
     }
 
     @Test
-    void aServiceReportsAndDrainsAndItsAliasFollows() throws IOException {
+    void aliasCheckFollowsTtlReportsAndDraining() throws IOException {
         put("queue/1", "{'check': {'ttl': '1h'}}");
         put("worker/1", "{'check': {'alias': {'service': 'queue'}, 'interval': '100ms', 'failures': 1}}");
         awaitStatus("worker", DOWN);
@@ -167,30 +167,31 @@ class AgentClusterTest {
     }
 
     @Test
-    void anEditThatTheRegistryRefusesLeavesTheInstanceRegisteredAndChecked() {
+    void rejectedEditLeavesTheInstanceRegisteredAndChecked() {
         InstanceSpec good = InstanceSpec.of(InstanceKey.of("misedited", "1"));
         InstanceSpec bad = good.withZone("no zone");
-        Claim claim = new Claim(client, good, 0);
-        soon().untilAsserted(() -> {
-            claim.pursue(bad, 0);
-            assertThat(claim.words()).startsWith("rejected");
+        InstanceRegistrar registrar = new InstanceRegistrar(client, good, 0);
+        eventually().untilAsserted(() -> {
+            registrar.reconcile(bad, 0);
+            assertThat(registrar.statusText()).startsWith("rejected");
         });
 
-        soon().untilAsserted(() -> {
-            claim.pursue(bad.withChecks(List.of(new Check("a", CheckStatus.CRITICAL))), 0);
+        eventually().untilAsserted(() -> {
+            registrar.reconcile(bad.withChecks(List.of(new Check("a", CheckStatus.CRITICAL))), 0);
             assertThat(instance("misedited").status()).isEqualTo(DOWN);
         });
-        soon().untilAsserted(() -> {
-            claim.pursue(good.withZone("b"), 0);
+        eventually().untilAsserted(() -> {
+            registrar.reconcile(good.withZone("b"), 0);
             assertThat(instance("misedited").spec().zone()).isEqualTo("b");
         });
-        var unused = claim.close();
+        var unused = registrar.close();
     }
 
     @Test
-    void theFirstAnswerAboutAServiceSaysConnected() {
+    void firstResponseForAServiceReportsConnected() {
         AtomicInteger names = new AtomicInteger();
-        soon().untilAsserted(
+        eventually()
+                .untilAsserted(
                         () -> { // retries if a watch really was disconnected
                             for (int i = 0; i < 20; i++) {
                                 assertThat(agent.call(
@@ -201,16 +202,16 @@ class AgentClusterTest {
     }
 
     @Test
-    void aHangUpEndsNothing() throws Exception {
+    void sighupDoesNotStopTheAgent() throws Exception {
         agent.awaitLog("Read .");
-        Processes.signal("HUP", agent.process);
+        TestProcesses.signal("HUP", agent.process);
 
         put("survivor/1", "{}");
         awaitStatus("survivor", UP);
     }
 
     @Test
-    void aWatchIsAnsweredByTheNextChange() throws Exception {
+    void longPollCompletesOnTheNextChange() throws Exception {
         String none = agent.call("GET /v1/services/awaited?wait=1m", "");
         assertThat(none).contains("'empty_reason':'NO_SUCH_SERVICE'");
         FutureTask<String> watch = new FutureTask<>(() -> agent.call(
@@ -223,14 +224,15 @@ class AgentClusterTest {
     }
 
     @Test
-    void allWaitersGetTheWholeOfAResponseOfManyChunks() throws Exception {
+    void allLongPollsReceiveTheWholeChunkedResponse() throws Exception {
         String metadata = "{'metadata':{'note':'" + "x".repeat(7_000) + "'}}";
         for (int i = 0; i < 6; i++) {
             put("crowded/" + i, metadata);
         }
-        soon().untilAsserted(() -> assertThat(
-                        agent.call("GET /v1/services/crowded", "").split("'instance_id'", -1))
-                .hasSize(7));
+        eventually()
+                .untilAsserted(() -> assertThat(
+                                agent.call("GET /v1/services/crowded", "").split("'instance_id'", -1))
+                        .hasSize(7));
         String revision = agent.call("GET /v1/services/crowded", "").replaceFirst("(?s).*?'revision':(\\d+).*", "$1");
         List<FutureTask<String>> waiters = Stream.generate(() ->
                         new FutureTask<>(() -> agent.call("GET /v1/services/crowded?wait=5m&after=" + revision, "")))
@@ -255,14 +257,14 @@ class AgentClusterTest {
         "403, Host: localhost|Sec-Fetch-Site: cross-site",
         "401, Host: localhost"
     })
-    void pagesAndStrangersAreRefused(String status, String headers) throws IOException {
+    void rejectsBrowserAndUnauthenticatedRequests(String status, String headers) throws IOException {
         assertThat(agent.call("PUT /v1/instances/stranger/1", headers.replace("|", "\r\n"), "{}"))
                 .startsWith(status);
         assertThat(agent.call("GET /v1/instances", "")).startsWith("200").doesNotContain("stranger");
     }
 
     @Test
-    void theApiRunsNoCommandAndOverrulesNoFile() throws IOException {
+    void apiCannotRunCommandsOrOverrideFiles() throws IOException {
         assertThat(agent.call("PUT /v1/instances/run/1", "{'check': {'Command': 'true'}}"))
                 .startsWith("400")
                 .contains("files can have commands");
@@ -274,29 +276,31 @@ class AgentClusterTest {
     }
 
     @Test
-    void aContainerIsRegisteredUntilTheEngineSaysThatItIsGone() throws IOException {
+    void containerStaysRegisteredUntilDockerReportsItGone() throws IOException {
         Path socket = agent.folder.resolve("docker.sock");
-        try (ManualDocker docker = new ManualDocker(socket)) {
-            docker.run(ManualDocker.listOf(ports.get(1), Map.of("registry.service", "boxed", "registry.id", "1")));
+        try (FakeDockerEngine docker = new FakeDockerEngine(socket)) {
+            docker.setContainers(
+                    FakeDockerEngine.listOf(ports.get(1), Map.of("registry.service", "boxed", "registry.id", "1")));
             awaitStatus("boxed", UP);
         }
-        soon().untilAsserted(
+        eventually()
+                .untilAsserted(
                         () -> assertThat(agent.call("GET /v1/instances", "")).contains("Docker at"));
         assertThat(agent.call("DELETE /v1/instances/boxed/1", "")).startsWith("409");
 
-        try (ManualDocker restarted = new ManualDocker(socket)) {
-            restarted.run(ManualDocker.listOf(ports.get(1), Map.of()));
-            soon().untilAsserted(() -> assertGone("boxed"));
+        try (FakeDockerEngine restarted = new FakeDockerEngine(socket)) {
+            restarted.setContainers(FakeDockerEngine.listOf(ports.get(1), Map.of()));
+            eventually().untilAsserted(() -> assertGone("boxed"));
         }
     }
 
     @Test
     void aContainerIsDownWhileItIsUnhealthyAndAfterARestartUntilItsCheckPasses() throws IOException {
-        try (ManualDocker docker = new ManualDocker(agent.folder.resolve("docker.sock"))) {
+        try (FakeDockerEngine docker = new FakeDockerEngine(agent.folder.resolve("docker.sock"))) {
             try (ServerSocket service =
                     new ServerSocket(FreePorts.find(1).get(0), 1_000, InetAddress.getByName("127.0.0.1"))) {
                 // The failure threshold is so high that only the restart can make the check critical.
-                JsonNode list = ManualDocker.listOf(
+                JsonNode list = FakeDockerEngine.listOf(
                         service.getLocalPort(),
                         Map.of(
                                 "registry.service",
@@ -310,10 +314,10 @@ class AgentClusterTest {
                                 "registry.check.failures",
                                 "100"));
                 ((ObjectNode) list.get(0)).put("Status", "Up 1 minute (unhealthy)");
-                docker.run(list);
+                docker.setContainers(list);
                 awaitStatus("restarted", DOWN);
                 ((ObjectNode) list.get(0)).put("Status", "Up 1 minute (healthy)");
-                docker.run(list);
+                docker.setContainers(list);
                 awaitStatus("restarted", UP);
             }
 
@@ -325,7 +329,7 @@ class AgentClusterTest {
 
     @Test
     @Order(OUTAGE)
-    void nothingLapsesInAnOutageOfThreeTtls() throws Exception {
+    void noLeaseExpiresInAnOutageOfThreeTtls() throws Exception {
         awaitStatus("edited", UP);
         put("rivalled/1", "{'ttl': '1s'}");
         awaitStatus("rivalled", UP);
@@ -336,8 +340,9 @@ class AgentClusterTest {
         put("removed/1", "{'ttl': '1h'}");
         agent.awaitLog("removed/1: registered");
         put("steady/1", "{'ttl': '" + TTL.toSeconds() + "s'}");
-        soon().untilAsserted(() ->
-                assertThat(agent.call("GET /v1/services/steady", "")).contains("'status':'UP'"));
+        eventually()
+                .untilAsserted(() ->
+                        assertThat(agent.call("GET /v1/services/steady", "")).contains("'status':'UP'"));
         InstanceKey steady = InstanceKey.of("steady", "1");
         long began = System.nanoTime();
         InstanceAnswer before = client.getInstance(steady);
@@ -346,21 +351,23 @@ class AgentClusterTest {
         long stopped = System.nanoTime();
         assertThat(agent.call("DELETE /v1/instances/removed/1", "")).startsWith("202");
         agent.define("edited", "zone: b, check: {command: 'echo fine$REGISTRY_SECRET', timeout: 1m}");
-        latecomer = new AgentProcess(folder.resolve("b"), address(), "0s");
-        latecomer.define(
+        lateAgent = new AgentProcess(folder.resolve("b"), address(), "0s");
+        lateAgent.define(
                 "late",
                 "ttl: 1s, remove-after: never, check: {command: 'echo $$ >pid; exec sleep 600', timeout: 1h, initial: passing}");
-        soon().pollDelay(TTL.multipliedBy(3))
+        eventually()
+                .pollDelay(TTL.multipliedBy(3))
                 .untilAsserted(() -> assertThat(agent.call("GET /v1/services/steady", ""))
                         .contains("'status':'UP'", "'connected':false")
                         .containsPattern("'age_millis':\\d{5}"));
         assertThat(agent.call("GET /v1/services/unheard?wait=0s", "")).startsWith("503");
-        latecomer.awaitLog(": still registering: ");
-        node = Node.start(config, new RecordingFaults());
+        lateAgent.awaitLog(": still registering: ");
+        node = Node.start(config, new RecordingFaultHandler());
         long started = System.nanoTime();
 
         agent.awaitLog("steady/1: no node responds");
-        soon().untilAsserted(
+        eventually()
+                .untilAsserted(
                         () -> assertThat(agent.call("GET /v1/instances", "")).doesNotContain("no node responds"));
         awaitStatus("steady", UP);
         InstanceAnswer after = client.getInstance(steady);
@@ -381,21 +388,23 @@ class AgentClusterTest {
 
     @Test
     @Order(OUTAGE + 1)
-    void aKilledAgentsLeasesLapseAndItsCommandsEnd() throws IOException {
-        AgentProcess killed = Objects.requireNonNull(latecomer);
+    void killingTheAgentExpiresItsLeasesAndKillsItsCommands() throws IOException {
+        AgentProcess killed = Objects.requireNonNull(lateAgent);
         awaitStatus("late", UP);
-        long command = Processes.awaitPid(killed.folder.resolve("pid"));
+        long command = TestProcesses.awaitPid(killed.folder.resolve("pid"));
 
         killed.process.destroyForcibly();
 
         awaitStatus("late", LAPSED);
-        Processes.awaitEnd(command);
+        TestProcesses.awaitExit(command);
     }
 
     @Test
     @Order(OUTAGE + 2)
     void aFileEditedInTheOutageReplacesItsInstanceWithoutAGap() {
-        soon().untilAsserted(() -> assertThat(instance("edited").spec().zone()).isEqualTo("b"));
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(instance("edited").spec().zone()).isEqualTo("b"));
 
         assertThat(instance("edited"))
                 .extracting(Instance::status, Instance::reason)
@@ -406,12 +415,12 @@ class AgentClusterTest {
     @Test
     @Order(OUTAGE + 3)
     void anInstanceRemovedInTheOutageIsDeregisteredAfterIt() {
-        soon().untilAsserted(() -> assertGone("removed"));
+        eventually().untilAsserted(() -> assertGone("removed"));
     }
 
     @Test
     @Order(OUTAGE + 3)
-    void anIdThatItsRivalHasLeftIsClaimedAgain() {
+    void reregistersAnIdThatAnotherClientHasReleased() {
         awaitStatus("rivalled", UP);
     }
 
@@ -430,15 +439,17 @@ class AgentClusterTest {
         long resting = instance("resting").leaseId();
         assertThat(agent.call("DELETE /v1/instances/dropped/1", "")).startsWith("202");
 
-        Processes.signal("USR1", agent.process);
+        TestProcesses.signal("USR1", agent.process);
         assertThat(agent.process.waitFor()).isZero();
         assertThat(instance("reporting"))
                 .extracting(Instance::status, Instance::leaseId)
                 .containsExactly(UP, reporting);
         agent = new AgentProcess(agent.folder, address(), "200ms");
 
-        soon().untilAsserted(() -> assertThat(instance("reporting").leaseId()).isGreaterThan(reporting));
-        soon().untilAsserted(() -> assertThat(instance("resting").leaseId()).isGreaterThan(resting));
+        eventually()
+                .untilAsserted(() -> assertThat(instance("reporting").leaseId()).isGreaterThan(reporting));
+        eventually()
+                .untilAsserted(() -> assertThat(instance("resting").leaseId()).isGreaterThan(resting));
         assertThat(instance("reporting"))
                 .extracting(Instance::status, Instance::reason)
                 .containsExactly(UP, ChangeReason.REPLACED);
@@ -449,7 +460,7 @@ class AgentClusterTest {
 
     @Test
     @Order(OUTAGE + 5)
-    void aGracefulEndDrainsAndThenDeregisters() throws InterruptedException {
+    void gracefulShutdownDrainsAndThenDeregisters() throws InterruptedException {
         List<EffectiveStatus> seen = new CopyOnWriteArrayList<>();
         try (ServiceView view = client.view(ViewQuery.of("edited"))) {
             view.addListener(new ViewListener() {
@@ -463,8 +474,8 @@ class AgentClusterTest {
             agent.process.destroy();
 
             assertThat(agent.process.waitFor()).isEqualTo(143);
-            soon().untilAsserted(() -> assertGone("edited"));
-            soon().untilAsserted(() -> assertThat(seen).endsWith(DRAINING));
+            eventually().untilAsserted(() -> assertGone("edited"));
+            eventually().untilAsserted(() -> assertThat(seen).endsWith(DRAINING));
         }
     }
 
@@ -474,12 +485,12 @@ class AgentClusterTest {
 
     /** Waits until both the gRPC and the REST API report the status. */
     private static void awaitStatus(String service, EffectiveStatus status) {
-        soon().untilAsserted(() -> {
+        eventually().untilAsserted(() -> {
             assertThat(instance(service).status()).isEqualTo(status);
             String url =
                     "http://127.0.0.1:" + ports.get(1) + "/v1/namespaces/default/services/" + service + "/instances/1";
-            try (InputStream answer = URI.create(url).toURL().openStream()) {
-                assertThat(answer).asString(UTF_8).contains("EFFECTIVE_STATUS_" + status);
+            try (InputStream response = URI.create(url).toURL().openStream()) {
+                assertThat(response).asString(UTF_8).contains("EFFECTIVE_STATUS_" + status);
             }
         });
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent;
 
-import static io.serviceregistry.cli.agent.Processes.soon;
+import static io.serviceregistry.cli.agent.TestProcesses.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,7 +51,8 @@ final class AgentProcess {
     }
 
     void awaitLog(String text) {
-        soon().untilAsserted(() -> assertThat(folder.resolve("log")).content().contains(text));
+        eventually()
+                .untilAsserted(() -> assertThat(folder.resolve("log")).content().contains(text));
     }
 
     /** Calls the agent's API and returns the raw HTTP response. Single quotes represent double quotes in both request and response. */

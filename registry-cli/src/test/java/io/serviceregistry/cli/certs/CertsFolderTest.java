@@ -27,7 +27,8 @@ class CertsFolderTest {
     /** A CA issued at this time expires after 2049, so its expiry is encoded as GeneralizedTime instead of UTCTime. */
     private static final Instant NOW = Instant.parse("2045-01-01T00:00:00Z");
 
-    private static final NodeNames N1 = new NodeNames("prod_1", "n1", List.of("Registry_n1", "10.0.0.1", "[::1]"));
+    private static final NodeSubjectAltNames N1 =
+            new NodeSubjectAltNames("prod_1", "n1", List.of("Registry_n1", "10.0.0.1", "[::1]"));
 
     private CertsFolder certs;
 
@@ -38,7 +39,7 @@ class CertsFolderTest {
     }
 
     @Test
-    void aCertificateNamesItsNodeAsServerAndClientFromYesterdayForNinetyDays() throws Exception {
+    void nodeCertificateHasItsNamesBothUsagesAndNinetyDaysValidity() throws Exception {
         X509Certificate node = verified();
         assertThat(node.getSubjectAlternativeNames())
                 .map(name -> name.get(1).toString())
@@ -50,7 +51,7 @@ class CertsFolderTest {
     }
 
     @Test
-    void keysAreForTheirOwnerAlone() throws Exception {
+    void keysAreReadableOnlyByTheirOwner() throws Exception {
         for (Path key : List.of(certs.caKey(), certs.keyOf("n1"))) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(key)))
                     .isEqualTo("rw-------");
@@ -60,7 +61,7 @@ class CertsFolderTest {
     @Test
     void aCaIsNeverReplaced() throws Exception {
         String key = Files.readString(certs.caKey());
-        assertThatThrownBy(() -> certs.init(List.of(new NodeNames("c", "n2", List.of("h"))), NOW))
+        assertThatThrownBy(() -> certs.init(List.of(new NodeSubjectAltNames("c", "n2", List.of("h"))), NOW))
                 .hasMessageContaining("already has a CA");
         assertThat(certs.caKey()).hasContent(key);
     }
@@ -70,27 +71,27 @@ class CertsFolderTest {
         PublicKey before = verified().getPublicKey();
         certs.issue(List.of(certs.read("n1").names()), NOW);
         assertThat(verified().getPublicKey()).isNotEqualTo(before);
-        assertThat(certs.serves(N1, NOW)).isTrue();
+        assertThat(certs.hasValidFiles(N1, NOW)).isTrue();
     }
 
     @Test
     void aRenewalThatFailsHalfWayChangesNothing() throws Exception {
         X509Certificate before = verified();
         Files.createFile(certs.root().resolve("n2"));
-        assertThatThrownBy(() -> certs.issue(List.of(N1, new NodeNames("c", "n2", List.of("h"))), NOW))
+        assertThatThrownBy(() -> certs.issue(List.of(N1, new NodeSubjectAltNames("c", "n2", List.of("h"))), NOW))
                 .hasMessageContaining("is not a folder");
         assertThat(verified()).isEqualTo(before);
         assertThat(certs.root().resolve("n1")).isDirectoryNotContaining("glob:**.unfinished");
     }
 
     @Test
-    void ofTwoRootsTheOneWithTheKeySigns(@TempDir Path elsewhere) throws Exception {
+    void signsWithTheRootThatMatchesTheCaKey(@TempDir Path elsewhere) throws Exception {
         CertsFolder other = new CertsFolder(elsewhere);
         other.init(List.of(), NOW);
         Files.writeString(certs.roots(), Files.readString(other.roots()) + Files.readString(certs.roots()));
         certs.issue(List.of(N1), NOW);
         assertThat(verified().getIssuerX500Principal())
-                .isEqualTo(Pem.certificates(certs.roots()).get(1).getSubjectX500Principal());
+                .isEqualTo(PemCodec.certificates(certs.roots()).get(1).getSubjectX500Principal());
     }
 
     @Test
@@ -103,21 +104,22 @@ class CertsFolderTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "n1:7401", "10.0.0.256", "https://n1", "a b", "a..b"})
-    void whatIsNoHostIsRefused(String host) {
-        assertThatThrownBy(() -> new NodeNames("c", "n1", List.of(host))).hasMessageStartingWith("host: ");
+    void rejectsInvalidHosts(String host) {
+        assertThatThrownBy(() -> new NodeSubjectAltNames("c", "n1", List.of(host)))
+                .hasMessageStartingWith("host: ");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"..", "a/b", "ca.key", "n1"})
-    void aNodeWithoutAFolderOfItsOwnIsRefused(String id) {
-        assertThatThrownBy(() -> certs.issue(List.of(N1, new NodeNames("c", id, List.of("h"))), NOW))
+    void rejectsNodeIdsThatAreNotUniqueFolderNames(String id) {
+        assertThatThrownBy(() -> certs.issue(List.of(N1, new NodeSubjectAltNames("c", id, List.of("h"))), NOW))
                 .hasMessageStartingWith("node id: ");
     }
 
     private X509Certificate verified() throws Exception {
-        List<X509Certificate> chain = Pem.certificates(certs.certificateOf("n1"));
-        PKIXParameters trust = new PKIXParameters(
-                Set.of(new TrustAnchor(Pem.certificates(certs.rootsOf("n1")).get(0), null)));
+        List<X509Certificate> chain = PemCodec.certificates(certs.certificateOf("n1"));
+        PKIXParameters trust = new PKIXParameters(Set.of(
+                new TrustAnchor(PemCodec.certificates(certs.rootsOf("n1")).get(0), null)));
         trust.setRevocationEnabled(false);
         trust.setDate(Date.from(NOW));
         CertPathValidator.getInstance("PKIX")

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.certs;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.testkit.Fuzz;
+import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.testkit.UnsignedCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,51 +20,68 @@ class CertsFuzzTest {
 
     @Test
     void namesOfNodes() {
-        Fuzz.text(getClass(), N1, CertificateException.class, uri -> NodeNames.of(naming("localhost", uri)));
-        Fuzz.text(getClass(), "n1.prod.example", CertificateException.class, host -> NodeNames.of(naming(host, N1)));
-        Fuzz.bytes(
+        ParserFuzzer.text(
                 getClass(),
-                new NodeNames("test", "n1", List.of("localhost", "127.0.0.1", "::1")).encoded(),
+                N1,
                 CertificateException.class,
-                names -> NodeNames.of(UnsignedCertificates.with(names)));
+                uri -> NodeSubjectAltNames.of(certificateFor("localhost", uri)));
+        ParserFuzzer.text(
+                getClass(),
+                "n1.prod.example",
+                CertificateException.class,
+                host -> NodeSubjectAltNames.of(certificateFor(host, N1)));
+        ParserFuzzer.bytes(
+                getClass(),
+                new NodeSubjectAltNames("test", "n1", List.of("localhost", "127.0.0.1", "::1")).encoded(),
+                CertificateException.class,
+                names -> NodeSubjectAltNames.of(UnsignedCertificates.with(names)));
     }
 
     @Test
     void namesOfClients() {
-        Fuzz.text(getClass(), PAY, CertificateException.class, uri -> Workload.of(naming("localhost", uri), "pay"));
+        ParserFuzzer.text(
+                getClass(),
+                PAY,
+                CertificateException.class,
+                uri -> WorkloadIdentity.of(certificateFor("localhost", uri), "pay"));
     }
 
     @Test
-    void namesThatThisProgramWouldNotIssueAreTheCertificatesFault() {
-        assertThatThrownBy(() -> NodeNames.of(naming("a..b", N1)))
+    void invalidNamesCauseACertificateException() {
+        assertThatThrownBy(() -> NodeSubjectAltNames.of(certificateFor("a..b", N1)))
                 .isInstanceOf(CertificateException.class)
                 .hasMessageContaining("a..b");
-        assertThatThrownBy(() -> NodeNames.of(naming("localhost", N1 + '!'))).isInstanceOf(CertificateException.class);
-        assertThatThrownBy(() -> Workload.of(naming("localhost", PAY.replace("test", "te!st")), "pay"))
+        assertThatThrownBy(() -> NodeSubjectAltNames.of(certificateFor("localhost", N1 + '!')))
+                .isInstanceOf(CertificateException.class);
+        assertThatThrownBy(() -> WorkloadIdentity.of(certificateFor("localhost", PAY.replace("test", "te!st")), "pay"))
                 .isInstanceOf(CertificateException.class);
     }
 
     @Test
-    void soAreNamesThatCannotBeRead() {
-        assertThatThrownBy(() -> NodeNames.of(UnsignedCertificates.withUnprintableAddress(N1)))
+    void unreadableNamesCauseACertificateException() {
+        assertThatThrownBy(() -> NodeSubjectAltNames.of(UnsignedCertificates.withUnprintableAddress(N1)))
                 .isInstanceOf(CertificateException.class)
                 .hasMessageContaining("cannot be read");
     }
 
     @Test
     void files(@TempDir Path directory) throws Exception {
-        CertifiedKey ca = Issuance.authority(Instant.now());
+        CertifiedKey ca = CertificateIssuer.authority(Instant.now());
         Path file = directory.resolve("file");
 
-        Fuzz.bytes(
+        ParserFuzzer.bytes(
                 getClass(),
-                Pem.of(ca.certificate()),
+                PemCodec.of(ca.certificate()),
                 CertsException.class,
-                bytes -> Pem.certificates(Files.write(file, bytes)));
-        Fuzz.bytes(getClass(), Pem.of(ca.key()), CertsException.class, bytes -> Pem.key(Files.write(file, bytes)));
+                bytes -> PemCodec.certificates(Files.write(file, bytes)));
+        ParserFuzzer.bytes(
+                getClass(),
+                PemCodec.of(ca.key()),
+                CertsException.class,
+                bytes -> PemCodec.key(Files.write(file, bytes)));
     }
 
-    private static X509Certificate naming(String host, String uri) throws CertificateException {
+    private static X509Certificate certificateFor(String host, String uri) throws CertificateException {
         return UnsignedCertificates.with(UnsignedCertificates.names(host, uri));
     }
 }

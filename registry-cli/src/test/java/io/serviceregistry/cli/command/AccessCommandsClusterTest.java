@@ -3,13 +3,14 @@ package io.serviceregistry.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
-import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.Token;
 import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
-import io.serviceregistry.node.testkit.RecordingFaults;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ class AccessCommandsClusterTest {
                 auth: {operators: "~/operators"}
                 """.formatted(address, ports.get(1), ports.get(2));
         node = Node.start(
-                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaults());
+                NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> run(0, "access close" + ANA));
     }
 
@@ -65,7 +66,7 @@ class AccessCommandsClusterTest {
     }
 
     @Test
-    void aTokenAllowsItsRulesUntilItIsRevokedAndTheHistoryNamesIt() throws IOException {
+    void tokenGrantsItsRulesUntilRevokedAndAppearsInTheHistory() throws IOException {
         String pay = " --token-file pay.token";
         assertThat(run(0, "token create pay --allow register:payments --note team --out ~/pay.token" + ANA))
                 .doesNotContain("reg_");
@@ -84,7 +85,7 @@ class AccessCommandsClusterTest {
     }
 
     @Test
-    void aRenewedCertificateNamesItsCaller() throws IOException {
+    void renewedCertificateIdentifiesItsCaller() throws IOException {
         run(2, "certs client ~/certs n1");
         run(0, "certs client ~/certs orders");
         String first = Files.readString(folder.resolve("certs/orders/client.pem"));
@@ -99,7 +100,7 @@ class AccessCommandsClusterTest {
     }
 
     @Test
-    void onlyForceClosesTheRegistryOnSomebody() {
+    void accessCloseRequiresForceIfACallerWouldBeRejected() {
         run(0, "access open" + ANA);
         run(0, "discover ledger");
 
@@ -113,7 +114,7 @@ class AccessCommandsClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"whoami --token=", "whoami --token-file ", "token revoke ", "token new "})
-    void aTokenInTheWrongPlaceIsNotPrinted(String line) {
+    void redactsATokenPassedAsTheWrongArgument(String line) {
         String token = Token.generate("bob").text();
         assertThat(run(2, line + token)).doesNotContain(token);
     }
@@ -122,13 +123,13 @@ class AccessCommandsClusterTest {
     private static String run(int exitCode, String line) {
         RecordingTerminal terminal = new RecordingTerminal();
         Map<String, String> environment = Map.of("REGISTRY_ADDRESSES", address, "REGISTRY_CA", "certs/ca.pem");
-        int ended = RegistryCtl.commandLine(new Surroundings(
-                        environment, null, "registryctl", folder, terminal.terminal(), new SystemClock()))
+        int actual = RegistryCtl.commandLine(new ProcessContext(
+                        environment, null, "registryctl", folder, terminal.terminal(), new SystemCliClock()))
                 .execute(Stream.of((line + " --timeout 60s").split(" "))
                         .map(word -> word.replace("~", folder.toString()))
                         .toArray(String[]::new));
         String printed = terminal.out() + terminal.err();
-        assertThat(ended).as("%s: %s", line, printed).isEqualTo(exitCode);
+        assertThat(actual).as("%s: %s", line, printed).isEqualTo(exitCode);
         return printed;
     }
 }

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
-import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.CheckNotFoundException;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.InstanceKey;
@@ -55,7 +56,7 @@ class ProbeOptionsClusterTest {
     }
 
     @Test
-    void anInstanceThatIsReportedCriticalLeaves() {
+    void removesAnInstanceThatStaysCritical() {
         run(0, "register shop --id p2 --ttl none --check db=passing --remove-critical-after 200ms");
         InstanceKey key = new InstanceKey("default", "shop", "p2");
         try (RegistryClient client = RegistryClient.builder()
@@ -82,20 +83,22 @@ class ProbeOptionsClusterTest {
         "--probe http --probe-header s3cret, NAME:VALUE",
         "--probe http --probe-header Key:s3cret\u00e9, visible ASCII"
     })
-    void whatCannotWorkIsRefused(String options, String told) {
-        assertThat(run(2, "register shop --id p3 " + options)).contains(told).doesNotContain("s3cret");
+    void rejectsInvalidProbeOptions(String options, String expected) {
+        assertThat(run(2, "register shop --id p3 " + options))
+                .contains(expected)
+                .doesNotContain("s3cret");
     }
 
     private static String run(int exitCode, String line) {
         RecordingTerminal terminal = new RecordingTerminal();
-        Surroundings surroundings = new Surroundings(
+        ProcessContext context = new ProcessContext(
                 Map.of("REGISTRY_ADDRESSES", registry.address()),
                 null,
                 "registryctl",
                 Path.of("."),
                 terminal.terminal(),
-                new SystemClock());
-        assertThat(RegistryCtl.commandLine(surroundings).execute((line + " --timeout 60s").split(" ")))
+                new SystemCliClock());
+        assertThat(RegistryCtl.commandLine(context).execute((line + " --timeout 60s").split(" ")))
                 .as("%s: %s", line, terminal.err())
                 .isEqualTo(exitCode);
         return terminal.out() + terminal.err();

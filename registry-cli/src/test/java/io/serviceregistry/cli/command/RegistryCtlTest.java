@@ -2,6 +2,8 @@ package io.serviceregistry.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.cli.command.common.InstallationPaths;
+import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import java.nio.file.Path;
@@ -26,8 +28,8 @@ class RegistryCtlTest {
     private final RecordingTerminal terminal = new RecordingTerminal();
 
     @Test
-    void everyHelpHasWholeSentences() {
-        for (CommandSpec command : listed(program())) {
+    void everyHelpTextEndsWithAPeriod() {
+        for (CommandSpec command : allSubcommands(program())) {
             List<String> description = List.of(command.usageMessage().description());
             assertThat(description.get(0)).as(command.qualifiedName()).endsWith(".");
             assertThat(command.args())
@@ -40,7 +42,7 @@ class RegistryCtlTest {
     /** Every example in the help must parse, because users copy it. */
     @Test
     void everyHelpHasAnExample() {
-        for (CommandSpec command : listed(program())) {
+        for (CommandSpec command : allSubcommands(program())) {
             String example = command.usageMessage().footer()[0];
             assertThat(example).startsWith("  " + command.qualifiedName()).hasSizeLessThan(80);
             // Split the example as a shell would. The pattern handles the quoted arguments, which have three words.
@@ -53,18 +55,18 @@ class RegistryCtlTest {
     }
 
     private CommandLine program() {
-        return RegistryCtl.commandLine(surroundings());
+        return RegistryCtl.commandLine(context());
     }
 
     /** Returns all subcommands, recursively. The help lists each with the first line of its description. */
-    private static List<CommandSpec> listed(CommandLine command) {
+    private static List<CommandSpec> allSubcommands(CommandLine command) {
         return command.getSubcommands().values().stream()
-                .flatMap(below -> Stream.concat(Stream.of(below.getCommandSpec()), listed(below).stream()))
+                .flatMap(child -> Stream.concat(Stream.of(child.getCommandSpec()), allSubcommands(child).stream()))
                 .toList();
     }
 
     @Nested
-    class WrongCommandLines {
+    class InvalidCommandLines {
 
         @Test
         void exitWithTwoAndOneLine() {
@@ -84,7 +86,7 @@ class RegistryCtlTest {
         }
 
         @Test
-        void nameTheDurationTheyDoNotUnderstand() {
+        void quoteAnInvalidDuration() {
             assertThat(run("register", "payments", "--id", "p1", "--ttl", "5 minutes"))
                     .isEqualTo(2);
             assertThat(terminal.err()).contains("--ttl").contains("'5 minutes'").contains("or none");
@@ -97,7 +99,7 @@ class RegistryCtlTest {
         }
 
         @Test
-        void showTheCarriageReturnOfAFileFromWindows() {
+        void showATrailingCarriageReturn() {
             assertThat(run("register", "payments", "--id", "p1", "--weight", "5\r"))
                     .isEqualTo(2);
             assertThat(terminal.err()).contains("'5\\r' is not an int (see");
@@ -110,7 +112,7 @@ class RegistryCtlTest {
         }
 
         @Test
-        void includeAnUpdateOfNothing() {
+        void includeAnUpdateWithoutFields() {
             assertThat(run("update", "payments", "p1")).isEqualTo(2);
             assertThat(terminal.err()).contains("nothing to update");
         }
@@ -121,13 +123,13 @@ class RegistryCtlTest {
         }
 
         @Test
-        void includeAnAgeWithoutALocalRead() {
+        void includeMaxAgeWithoutALocalRead() {
             assertThat(run("discover", "payments", "--max-age", "1s")).isEqualTo(2);
             assertThat(terminal.err()).contains("--max-age needs --consistency local");
         }
 
         @Test
-        void includeANumberForAZoneWithoutAZone() {
+        void includeMinInZoneWithoutAZone() {
             assertThat(run("discover", "payments", "--min-in-zone", "2")).isEqualTo(2);
             assertThat(terminal.err()).contains("--zone=ZONE");
         }
@@ -146,7 +148,7 @@ class RegistryCtlTest {
         }
 
         @Test
-        void includeAnOverrideOfNothingOrOfTwoThings() {
+        void includeAMissingOrAmbiguousOverrideScope() {
             for (String line : List.of(
                     "drain",
                     "drain payments",
@@ -169,7 +171,7 @@ class RegistryCtlTest {
         }
 
         @Test
-        void includeNoCommandAtAllAndAreToldWhichThereAre() {
+        void listTheSubcommandsIfNoneIsGiven() {
             assertThat(run()).isEqualTo(2);
             assertThat(terminal.err()).contains("specify a subcommand of 'registryctl': cluster, register, renew,");
             assertThat(run("members")).isEqualTo(2);
@@ -178,7 +180,7 @@ class RegistryCtlTest {
         }
 
         @Test
-        void areToldWhatWasMeant() {
+        void suggestSimilarCommandsAndOptions() {
             assertThat(run("discovr", "payments")).isEqualTo(2);
             assertThat(terminal.err()).contains("unknown command 'discovr'; did you mean discover?");
             assertThat(run("cluster", "statsu")).isEqualTo(2);
@@ -211,7 +213,7 @@ class RegistryCtlTest {
     class WithoutARegistry {
 
         @Test
-        void theErrorSaysWhatToDo() {
+        void errorExplainsHowToSetAnAddress() {
             assertThat(run("services")).isEqualTo(2);
             assertThat(terminal.err())
                     .contains("--address")
@@ -220,13 +222,13 @@ class RegistryCtlTest {
         }
 
         @Test
-        void thereIsNoClusterToLookAt() {
+        void clusterStatusReportsAMissingLocalCluster() {
             assertThat(run("cluster", "status")).isEqualTo(3);
             assertThat(terminal.err()).contains("no local cluster in " + checkout.resolve(".local-cluster"));
         }
 
         @Test
-        void anotherFolderMayBeNamed() {
+        void optionAndVariableSelectTheClusterDirectory() {
             environment.put("REGISTRY_HOME_DIR", "/elsewhere");
             run("cluster", "status");
             assertThat(terminal.err()).contains("no local cluster in /elsewhere");
@@ -235,7 +237,7 @@ class RegistryCtlTest {
         }
 
         @Test
-        void stoppingNothingIsFine() {
+        void clusterDownSucceedsWithoutACluster() {
             assertThat(run("cluster", "down", "-o", "json")).isZero();
             assertThat(terminal.out()).isEqualTo("{\"stopped\":[],\"killed\":[],\"data_deleted\":false}\n");
         }
@@ -248,7 +250,7 @@ class RegistryCtlTest {
     }
 
     @Test
-    void helpTellsTheExitCodes() {
+    void helpAndVersionExitWithZero() {
         assertThat(run("register", "--help")).isZero();
         assertThat(run("help", "register")).isZero();
         assertThat(run("--version")).isZero();
@@ -265,17 +267,17 @@ class RegistryCtlTest {
 
     private List<String> built(String... args) {
         return List.copyOf(
-                RegistryCtl.commandLine(surroundings(), args).getSubcommands().keySet());
+                RegistryCtl.commandLine(context(), args).getSubcommands().keySet());
     }
 
     private int run(String... args) {
-        return RegistryCtl.commandLine(surroundings(), args).execute(args);
+        return RegistryCtl.commandLine(context(), args).execute(args);
     }
 
-    private Surroundings surroundings() {
-        return new Surroundings(
+    private ProcessContext context() {
+        return new ProcessContext(
                 environment,
-                Installation.ofCheckout(checkout),
+                InstallationPaths.ofCheckout(checkout),
                 "bin/registryctl",
                 Path.of("/"),
                 terminal.terminal(),

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.cli.command.common.InstallationPaths;
+import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
-import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.ReleasedNames;
 import java.nio.file.Path;
@@ -26,10 +28,10 @@ class ReleasedCommandsClusterTest {
     private Path directory;
 
     @Test
-    void everyReleasedCommandAndOptionIsTaken() {
-        SortedSet<String> today = new TreeSet<>();
-        add("registryctl", RegistryCtl.commandLine(surroundings(new RecordingTerminal())), today);
-        ReleasedNames.assertKept("commands.txt", today);
+    void acceptsEveryReleasedCommandAndOption() {
+        SortedSet<String> current = new TreeSet<>();
+        add("registryctl", RegistryCtl.commandLine(context(new RecordingTerminal())), current);
+        ReleasedNames.assertKept("commands.txt", current);
     }
 
     private static void add(String name, CommandLine command, SortedSet<String> lines) {
@@ -43,8 +45,8 @@ class ReleasedCommandsClusterTest {
     }
 
     @Test
-    void everyReleasedKeyOfTheJsonIsPrinted() throws Exception {
-        SortedSet<String> today = new TreeSet<>();
+    void printsEveryReleasedJsonKey() throws Exception {
+        SortedSet<String> current = new TreeSet<>();
         try (EmbeddedRegistry registry = EmbeddedRegistry.start()) {
             String backup = directory.resolve("registry.backup").toString();
             for (String line : List.of(
@@ -75,17 +77,17 @@ class ReleasedCommandsClusterTest {
                     "discover")) {
                 String command = line.replaceAll(" (payments|nothing|/|-).*", "");
                 printed(registry.address(), line)
-                        .forEach(object -> ReleasedNames.addKeys(command + ": ", object, today));
+                        .forEach(object -> ReleasedNames.addKeys(command + ": ", object, current));
             }
         }
-        ReleasedNames.assertKept("json.txt", today);
+        ReleasedNames.assertKept("json.txt", current);
     }
 
     private List<JsonNode> printed(String address, String line) throws JsonProcessingException {
         RecordingTerminal terminal = new RecordingTerminal();
         List<String> arguments = new ArrayList<>(List.of("-o", "json", "--address", address));
         arguments.addAll(List.of(line.split(" ")));
-        RegistryCtl.commandLine(surroundings(terminal)).execute(arguments.toArray(String[]::new));
+        RegistryCtl.commandLine(context(terminal)).execute(arguments.toArray(String[]::new));
         List<JsonNode> objects = new ArrayList<>();
         for (String each : (terminal.out() + terminal.err()).lines().toList()) {
             if (each.startsWith("{")) {
@@ -96,13 +98,13 @@ class ReleasedCommandsClusterTest {
         return objects;
     }
 
-    private Surroundings surroundings(RecordingTerminal terminal) {
-        return new Surroundings(
+    private ProcessContext context(RecordingTerminal terminal) {
+        return new ProcessContext(
                 Map.of(),
-                Installation.ofCheckout(directory),
+                InstallationPaths.ofCheckout(directory),
                 "bin/registryctl",
                 directory,
                 terminal.terminal(),
-                new SystemClock());
+                new SystemCliClock());
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.cli.testkit.RunningCommand;
-import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
@@ -24,26 +24,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code registryctl template} against a real node. */
 class TemplateClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String IDS = "{{#service pay}}\r\n{{id}}\r\n{{/service}}\r\n";
 
     @TempDir
     private Path folder;
 
     @Test
-    void fileFollowsTheServiceThroughAFailedReloadAndOutlivesTheRegistry() throws Exception {
+    void updatesTheFileAfterAFailedReloadAndKeepsItDuringAnOutage() throws Exception {
         Files.writeString(folder.resolve("in"), IDS, StandardCharsets.UTF_16);
         EmbeddedRegistry registry = EmbeddedRegistry.start();
         try (registry;
                 RegistryClient client = RegistryClient.builder()
                         .addresses(registry.address())
-                        .callDeadline(PATIENCE)
+                        .callDeadline(TIMEOUT)
                         .build()) {
             RunningCommand early = template(registry.address(), "out", "--once", "--timeout=1m");
-            assertThat(early.awaitEnd()).isZero();
+            assertThat(early.awaitExit()).isZero();
             assertThat(early.printed().err()).contains("no instance of default/pay");
             register(client, "p1");
-            assertOnceMakesUpForAReloadThatHung(registry.address());
+            assertOnceRepeatsAReloadThatTimedOut(registry.address());
             assertAllServicesAreWrittenOnlyIfTheCheckPasses(client, registry.address());
 
             try (RunningCommand template = template(
@@ -51,16 +51,16 @@ class TemplateClusterTest {
                     "out",
                     "--quiet-period=10ms",
                     "--reload=cd '" + folder + "' && grep -q p2 out && cp out loaded")) {
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .untilAsserted(() ->
                                 assertThat(template.printed().err()).contains("exited with code 1; trying again"));
                 register(client, "p2");
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .untilAsserted(
                                 () -> assertThat(folder.resolve("loaded")).hasContent("p1\np2"));
 
                 registry.close();
-                await().atMost(PATIENCE)
+                await().atMost(TIMEOUT)
                         .untilAsserted(
                                 () -> assertThat(template.printed().err()).contains("trying another node"));
             }
@@ -76,27 +76,27 @@ class TemplateClusterTest {
 
         RunningCommand rejected =
                 template(address, "all", "--once", "--timeout=1m", "--check=grep -q absent \"$1\"", "--reload=true");
-        assertThat(rejected.awaitEnd()).isEqualTo(1);
+        assertThat(rejected.awaitExit()).isEqualTo(1);
         assertThat(rejected.printed().err()).contains("default/odd/o1: host 'a..b'", "--check exited with code 1");
         assertThat(rejected.printed().out()).isEmpty();
         assertThat(folder.resolve("all")).doesNotExist();
 
         assertThat(template(address, "all", "--once", "--timeout=1m", "--check=grep -q pay \"$1\"")
-                        .awaitEnd())
+                        .awaitExit())
                 .isZero();
         assertThat(folder.resolve("all")).hasContent("odd=;pay=p1:80;");
         Files.writeString(folder.resolve("in"), IDS, StandardCharsets.UTF_16);
     }
 
-    private void assertOnceMakesUpForAReloadThatHung(String address) {
+    private void assertOnceRepeatsAReloadThatTimedOut(String address) {
         String[] hanging = {"--once", "--timeout=1m", "--reload=exec sleep 600", "--reload-timeout=10ms"};
         RunningCommand first = template(address, "out", hanging);
-        assertThat(first.awaitEnd()).isEqualTo(1);
+        assertThat(first.awaitExit()).isEqualTo(1);
         assertThat(first.printed().err()).contains("was killed");
         assertThat(folder.resolve("out")).content().isEqualTo("p1\r\n");
 
         RunningCommand second = template(address, "out", "--once", "--timeout=1m", "--reload=true");
-        assertThat(second.awaitEnd()).isZero();
+        assertThat(second.awaitExit()).isZero();
         assertThat(second.printed().out()).isEqualToIgnoringNewLines("reloaded");
     }
 
@@ -105,10 +105,10 @@ class TemplateClusterTest {
         Files.writeString(folder.resolve("in"), IDS);
         Files.writeString(folder.resolve("out"), "p1");
 
-        assertThat(template(nobody(), "out", "--once", "--timeout=100ms").awaitEnd())
+        assertThat(template(unusedAddress(), "out", "--once", "--timeout=100ms").awaitExit())
                 .isEqualTo(4);
-        try (RunningCommand template = template(nobody(), "out", "--timeout=100ms")) {
-            await().atMost(PATIENCE)
+        try (RunningCommand template = template(unusedAddress(), "out", "--timeout=100ms")) {
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(template.printed().err()).containsPattern("\\dZ .*the files stay"));
         }
 
@@ -117,13 +117,13 @@ class TemplateClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"in", ".", "absent/out", "out:reload"})
-    void fileThatCannotBeMeantIsRefused(String file) throws IOException {
+    void rejectsAnInvalidOutputFile(String file) throws IOException {
         Files.writeString(folder.resolve("in"), IDS);
 
-        assertThat(template(nobody(), file, "--once").awaitEnd()).isEqualTo(2);
+        assertThat(template(unusedAddress(), file, "--once").awaitExit()).isEqualTo(2);
     }
 
-    private static String nobody() {
+    private static String unusedAddress() {
         return "127.0.0.1:" + FreePorts.find(1).get(0);
     }
 
@@ -135,6 +135,6 @@ class TemplateClusterTest {
         List<String> arguments = new ArrayList<>(
                 List.of("--address", address, "template", folder.resolve("in") + ":" + folder.resolve(file)));
         arguments.addAll(List.of(options));
-        return new RunningCommand(new SystemClock(), arguments);
+        return new RunningCommand(new SystemCliClock(), arguments);
     }
 }

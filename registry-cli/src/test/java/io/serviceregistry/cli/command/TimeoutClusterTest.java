@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.cli.testkit.RunningCommand;
-import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.cli.time.SystemCliClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -36,8 +36,7 @@ class TimeoutClusterTest {
                 "drain a 1",
                 "token list"
             })
-    void commandEndsAtANodeThatAcceptsConnectionsAndNeverResponds(String line, @TempDir Path folder)
-            throws IOException {
+    void timesOutIfANodeAcceptsConnectionsButNeverResponds(String line, @TempDir Path folder) throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             List<String> arguments =
                     new ArrayList<>(List.of("--timeout=100ms", "--address=127.0.0.1:" + frozen.getLocalPort()));
@@ -45,8 +44,10 @@ class TimeoutClusterTest {
                     .map(word -> word.replace("DIR", folder.toString()))
                     .forEach(arguments::add);
 
-            try (RunningCommand command = new RunningCommand(new SystemClock(), arguments)) {
-                assertThat(command.awaitEnd()).as(() -> command.printed().err()).isIn(4, 5);
+            try (RunningCommand command = new RunningCommand(new SystemCliClock(), arguments)) {
+                assertThat(command.awaitExit())
+                        .as(() -> command.printed().err())
+                        .isIn(4, 5);
             }
         }
         assertThat(folder).isEmptyDirectory();

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
-import io.serviceregistry.cli.time.Clock;
-import io.serviceregistry.cli.time.SystemClock;
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.testkit.ScriptedNode;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
@@ -23,11 +24,11 @@ class TlsCommandsTest {
     @TempDir
     private Path folder;
 
-    private Clock clock = new SystemClock();
+    private CliClock clock = new SystemCliClock();
     private Map<String, String> environment = Map.of();
 
     @Test
-    void anAddedAndRenewedNodeIsTrustedByTheOptionOrElseTheVariable() throws Exception {
+    void trustsARenewedCertificateAndPrefersTheCaOptionToTheVariable() throws Exception {
         String dir = folder.toString();
         run("certs", "init", dir, "--cluster", "prod", "n1=host1");
         assertThat(run("certs", "add", dir, "n1=other")).contains("use --force to overwrite it");
@@ -46,7 +47,7 @@ class TlsCommandsTest {
     }
 
     @Test
-    void statusSaysNothingOfPlaintextOnLoopback() {
+    void statusDoesNotWarnAboutPlaintextOnLoopback() {
         assertThat(status(TlsMode.TLS_MODE_OFF, 0, false)).contains("leader").doesNotContain("TLS", "Warning");
     }
 
@@ -58,7 +59,7 @@ class TlsCommandsTest {
     }
 
     @Test
-    void statusWarnsOfACertificateThatEndsAndOfPlaintextBeyondLoopback() {
+    void statusWarnsAboutExpiringCertificatesAndExposedPlaintext() {
         assertThat(status(TlsMode.TLS_MODE_ACCEPT, 13, true))
                 .contains(
                         "less than 14 days left: n1",
@@ -69,7 +70,7 @@ class TlsCommandsTest {
         clock = new ManualClock();
         try (ScriptedNode node = new ScriptedNode("n1")) {
             StatusResponse.Builder status =
-                    ((StatusResponse) node.obey(StatusRequest.getDefaultInstance())).toBuilder();
+                    ((StatusResponse) node.defaultResponse(StatusRequest.getDefaultInstance())).toBuilder();
             status.getTlsBuilder()
                     .setMode(mode)
                     .setPlaintextBeyondLoopback(beyondLoopback)
@@ -79,16 +80,17 @@ class TlsCommandsTest {
                                     : clock.now()
                                             .plus(Duration.ofDays(daysLeft))
                                             .toEpochMilli());
-            StatusResponse answer = status.build();
+            StatusResponse response = status.build();
             node.members(node);
-            node.script(request -> request instanceof StatusRequest ? answer : node.obey(request));
+            node.script(request -> request instanceof StatusRequest ? response : node.defaultResponse(request));
             return run("cluster", "status", "--address", node.address(), "--timeout", "60s");
         }
     }
 
     private String run(String... args) {
         RecordingTerminal terminal = new RecordingTerminal();
-        RegistryCtl.commandLine(new Surroundings(environment, null, "registryctl", folder, terminal.terminal(), clock))
+        RegistryCtl.commandLine(
+                        new ProcessContext(environment, null, "registryctl", folder, terminal.terminal(), clock))
                 .execute(args);
         return terminal.out() + terminal.err();
     }

@@ -14,13 +14,13 @@ class ComposeProjectTest {
     @TempDir
     private Path directory;
 
-    private Scripts scripts;
+    private StubPrograms scripts;
     private ComposeProject project;
 
     @BeforeEach
     void writePrograms() throws IOException {
-        scripts = new Scripts(directory);
-        Program docker = scripts.program("docker", """
+        scripts = new StubPrograms(directory);
+        ExternalProgram docker = scripts.program("docker", """
                 case "$*" in
                   *ExitCode*) echo 137 ;;
                   inspect*c2) printf 'second\\nPATH=/bin\\nREGISTRY_NODE_ID=n2\\n' ;;
@@ -30,7 +30,7 @@ class ComposeProjectTest {
                   exec*) echo '{"leader":"n1"}'; exit 1 ;;
                 esac
                 """);
-        Program compose = scripts.program("compose", """
+        ExternalProgram compose = scripts.program("compose", """
                 case "$1" in
                   ps) printf 'c2\\nc3\\nc1\\n' ;;
                   start) echo 'Starting first' >&2; echo 'no such container' >&2; exit 3 ;;
@@ -46,21 +46,21 @@ class ComposeProjectTest {
     }
 
     @Test
-    void stoppingTellsHowTheNodeEnded() throws IOException {
+    void stopReturnsTheExitCode() throws IOException {
         assertThat(project.stop(new ComposeNode("n1", "first", "c1"))).isEqualTo(137);
-        assertThat(scripts.asked("compose")).containsExactly("stop first");
+        assertThat(scripts.invocations("compose")).containsExactly("stop first");
     }
 
     @Test
     void aNewContainerIsFoundByItsService() throws IOException {
         assertThat(project.recreate(new ComposeNode("n2", "second", "of-before")))
                 .isEqualTo(new ComposeNode("n2", "second", "c2"));
-        assertThat(scripts.asked("compose"))
+        assertThat(scripts.invocations("compose"))
                 .containsExactly("up -d --no-deps --no-build --force-recreate second", "ps -q");
     }
 
     @Test
-    void whatFailsSaysWhy() {
+    void failureReportsExitCodeAndLastErrorLine() {
         assertThatThrownBy(() -> project.start(new ComposeNode("n1", "first", "c1")))
                 .isInstanceOf(ComposeException.class)
                 .hasMessageEndingWith("start first' exited with code 3: no such container");
@@ -68,17 +68,17 @@ class ComposeProjectTest {
 
     @Test
     void aPublishedPortIsReachedOnThisMachine() {
-        assertThat(project.published(new ComposeNode("n1", "first", "c1"), 7401))
+        assertThat(project.publishedAddress(new ComposeNode("n1", "first", "c1"), 7401))
                 .isEqualTo("127.0.0.1:27401");
-        assertThatThrownBy(() -> project.published(new ComposeNode("n1", "first", "c1"), 7402))
+        assertThatThrownBy(() -> project.publishedAddress(new ComposeNode("n1", "first", "c1"), 7402))
                 .isInstanceOf(ComposeException.class)
                 .hasMessage("port 7402 of n1 is not published");
     }
 
     @Test
-    void aStatusThatIsNotWellIsOneAllTheSame() throws IOException {
-        assertThat(project.status(new ComposeNode("n1", "first", "c1"), new LentCredentials()))
+    void returnsTheStatusOfAnUnhealthyCluster() throws IOException {
+        assertThat(project.status(new ComposeNode("n1", "first", "c1"), new ContainerCredentials()))
                 .hasValue(new ComposeProject.Status(false, "{\"leader\":\"n1\"}\n"));
-        assertThat(scripts.asked("docker")).containsExactly("exec c1 registryctl --output json cluster status");
+        assertThat(scripts.invocations("docker")).containsExactly("exec c1 registryctl --output json cluster status");
     }
 }

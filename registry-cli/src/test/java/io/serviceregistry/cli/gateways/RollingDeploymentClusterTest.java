@@ -16,7 +16,7 @@ import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.RecordingFaults;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @LongForm
 @EnabledOnOs(value = OS.LINUX, disabledReason = "each instance needs a loopback address of its own")
 class RollingDeploymentClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int INSTANCES = 10;
 
     private final int dnsPort = freePort();
@@ -55,17 +55,17 @@ class RollingDeploymentClusterTest {
         Node node = startNode();
         try (RegistryClient client = RegistryClient.builder()
                         .addresses(registry)
-                        .callDeadline(PATIENCE)
+                        .callDeadline(TIMEOUT)
                         .build();
-                Gateways gateways = new Gateways(folder, dnsPort, servicePort)) {
+                ExampleGateways gateways = new ExampleGateways(folder, dnsPort, servicePort)) {
             for (int i = 1; i <= INSTANCES; i++) {
                 start(client, "127.0.1." + i);
             }
             gateways.start(registry);
-            for (Traffic traffic : gateways.traffic().values()) {
-                await().atMost(PATIENCE)
+            for (GatewayTraffic traffic : gateways.traffic().values()) {
+                await().atMost(TIMEOUT)
                         .untilAsserted(() -> assertThatCode(traffic::request)
-                                .as(gateways.said())
+                                .as(gateways.logs())
                                 .doesNotThrowAnyException());
                 traffic.start();
             }
@@ -75,8 +75,8 @@ class RollingDeploymentClusterTest {
                 assertDigAndKdigSeeTheInstances();
             }
 
-            assertThat(gateways.traffic()).as(gateways.said()).hasSize(5).allSatisfy((name, traffic) -> {
-                System.out.println(name + ": " + traffic.answered() + " answered, "
+            assertThat(gateways.traffic()).as(gateways.logs()).hasSize(5).allSatisfy((name, traffic) -> {
+                System.out.println(name + ": " + traffic.succeeded() + " answered, "
                         + traffic.failures().size() + " failed");
                 assertThat(traffic.failures()).as(name).isEmpty();
             });
@@ -87,13 +87,13 @@ class RollingDeploymentClusterTest {
     }
 
     /** Replaces an instance. The old one is drained first, so a gateway that calls the new one has seen both changes. */
-    private void replace(RegistryClient client, Gateways gateways, String old, String next) throws IOException {
+    private void replace(RegistryClient client, ExampleGateways gateways, String old, String next) throws IOException {
         InstanceKey key = InstanceKey.of("payments", old);
         var unused = client.update(InstanceUpdate.of(key).withStatus(ReportedStatus.DRAINING));
         start(client, next);
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(gateways.traffic())
-                    .as(gateways.said())
+                    .as(gateways.logs())
                     .allSatisfy((name, traffic) ->
                             assertThat(traffic.hasMoved(old, next)).as(name).isTrue());
             assertThat(gateways.haveReloaded()).isTrue();
@@ -104,16 +104,16 @@ class RollingDeploymentClusterTest {
 
     private void assertDigAndKdigSeeTheInstances() throws Exception {
         for (String program : List.of("dig", "kdig")) {
-            assertThat(ask(program, "+edns", "Payments.service.consul", "A"))
+            assertThat(queryDns(program, "+edns", "Payments.service.consul", "A"))
                     .containsExactlyInAnyOrderElementsOf(instances.keySet());
             // The response exceeds 512 bytes, so the DNS clients retry over TCP.
-            assertThat(ask(program, "+noedns", "_payments._tcp.service.consul", "SRV"))
+            assertThat(queryDns(program, "+noedns", "_payments._tcp.service.consul", "SRV"))
                     .hasSize(INSTANCES)
                     .allMatch(line -> line.startsWith("1 100 " + servicePort + " 7f00"));
         }
     }
 
-    private List<String> ask(String program, String edns, String name, String type) throws Exception {
+    private List<String> queryDns(String program, String edns, String name, String type) throws Exception {
         return output(
                 program, "@127.0.0.1", "-p", Integer.toString(dnsPort), "+short", "+timeout=30", edns, name, type);
     }
@@ -150,7 +150,7 @@ class RollingDeploymentClusterTest {
                 node: {id: n1, data-dir: "%s"}
                 dns: {enabled: true, port: %d}
                 """.formatted(registry, freePort(), freePort(), folder.resolve("n1"), dnsPort);
-        return Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaults());
+        return Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaultHandler());
     }
 
     private static int freePort() {

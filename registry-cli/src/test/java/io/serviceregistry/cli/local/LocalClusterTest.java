@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.PortOffsets;
-import io.serviceregistry.cli.time.Patience;
+import io.serviceregistry.cli.time.PollingDeadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,79 +24,79 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests process management with real processes. A stub launcher that only waits replaces the node. */
 class LocalClusterTest {
 
-    private static final int PORT_OFFSET = PortOffsets.take();
+    private static final int PORT_OFFSET = PortOffsets.reserve();
 
-    private static final Optional<Supervision> NOT_SUPERVISED = Optional.empty();
+    private static final Optional<RestartPolicy> NOT_SUPERVISED = Optional.empty();
 
     @TempDir
     Path temporary = Path.of("");
 
-    private final ManualClock clock = ManualClock.besideProcesses();
+    private final ManualClock clock = ManualClock.forRealProcesses();
     private Path distribution = Path.of("");
-    private StateFolder folder = new StateFolder(Path.of(""));
+    private LocalClusterFolder folder = new LocalClusterFolder(Path.of(""));
 
     @BeforeEach
-    void makeADistributionAndAJava() throws IOException {
+    void createDistributionAndStubLauncher() throws IOException {
         distribution = Files.createDirectories(temporary.resolve("dist"));
         Files.writeString(distribution.resolve("node.jar"), "jar");
-        folder = new StateFolder(temporary.resolve("cluster"));
+        folder = new LocalClusterFolder(temporary.resolve("cluster"));
         java("waiting", "for last; do :; done; exec tail -f \"$last\"");
     }
 
     @AfterEach
-    void leaveNothingBehind() {
+    void stopNodes() {
         LocalCluster.find(folder, clock).ifPresent(LocalCluster::stopAll);
     }
 
     @Test
-    void startsWhatIsStoppedAndLeavesWhatRuns() {
+    void startsOnlyStoppedNodes() {
         LocalCluster cluster = cluster();
         assertThat(start(cluster)).hasSize(3);
-        assertThat(states(cluster)).containsOnly(NodeProcess.State.RUNNING);
+        assertThat(states(cluster)).containsOnly(LocalNodeProcess.State.RUNNING);
         assertThat(start(cluster)).isEmpty();
 
         LocalNode second = node(cluster, 2);
         assertThat(cluster.kill(second)).isTrue();
         assertThat(cluster.kill(second)).isFalse();
-        assertThat(cluster.process(second).state()).isEqualTo(NodeProcess.State.STOPPED);
+        assertThat(cluster.process(second).state()).isEqualTo(LocalNodeProcess.State.STOPPED);
         assertThat(start(cluster)).extracting(process -> process.node().id()).containsExactly("n2");
     }
 
     @Test
-    void pausesResumesAndStartsThePausedAgain() {
+    void resumeAndStartBothContinueAPausedNode() {
         LocalCluster cluster = cluster();
         start(cluster);
         LocalNode first = node(cluster, 1);
         assertThat(cluster.pause(first)).isTrue();
-        assertThat(cluster.process(first).state()).isEqualTo(NodeProcess.State.PAUSED);
+        assertThat(cluster.process(first).state()).isEqualTo(LocalNodeProcess.State.PAUSED);
         assertThat(cluster.resume(first)).isTrue();
-        assertThat(cluster.process(first).state()).isEqualTo(NodeProcess.State.RUNNING);
+        assertThat(cluster.process(first).state()).isEqualTo(LocalNodeProcess.State.RUNNING);
         cluster.pause(first);
         assertThat(start(cluster)).isEmpty();
-        assertThat(cluster.process(first).state()).isEqualTo(NodeProcess.State.RUNNING);
+        assertThat(cluster.process(first).state()).isEqualTo(LocalNodeProcess.State.RUNNING);
     }
 
     @Test
-    void stopsAllThePausedIncluded() {
+    void stopsAllNodesIncludingPausedOnes() {
         LocalCluster cluster = cluster();
         start(cluster);
         cluster.pause(node(cluster, 3));
         LocalCluster.StopReport report = cluster.stopAll();
         assertThat(report.stopped()).containsExactly("n1", "n2", "n3");
         assertThat(report.killed()).isEmpty();
-        assertThat(states(cluster)).containsOnly(NodeProcess.State.STOPPED);
+        assertThat(states(cluster)).containsOnly(LocalNodeProcess.State.STOPPED);
         assertThat(cluster.stopAll().stopped()).isEmpty();
     }
 
     @Test
-    void killsWhatDoesNotStopInTime() throws IOException {
+    void killsANodeThatDoesNotStopInTime() throws IOException {
         LocalCluster cluster = cluster();
-        NodeJvm stubborn = java("stubborn", "trap '' TERM; echo deaf; while :; do sleep 0.2; done");
-        NodeProcess process = start(cluster, stubborn).get(0);
-        await(() -> Files.exists(process.log()) && !process.lastWords(1).isEmpty());
+        NodeCommandLine ignoresSigterm = java("stubborn", "trap '' TERM; echo deaf; while :; do sleep 0.2; done");
+        LocalNodeProcess process = start(cluster, ignoresSigterm).get(0);
+        await(() -> Files.exists(process.log()) && !process.lastOutput(1).isEmpty());
         LocalCluster.StopReport report = cluster.stopAll();
         assertThat(report.killed()).containsExactly("n1");
-        assertThat(states(cluster)).containsOnly(NodeProcess.State.STOPPED);
+        assertThat(states(cluster)).containsOnly(LocalNodeProcess.State.STOPPED);
     }
 
     @Test
@@ -115,33 +115,33 @@ class LocalClusterTest {
                     .isInstanceOf(LocalClusterException.class)
                     .hasMessageContaining("port " + busy.getLocalPort() + " (gRPC of n3) is in use");
         }
-        assertThat(states(cluster)).containsOnly(NodeProcess.State.STOPPED);
+        assertThat(states(cluster)).containsOnly(LocalNodeProcess.State.STOPPED);
     }
 
     @Test
-    void lastWordsAreWhatWentToStandardError() throws IOException {
+    void lastOutputPrefersStandardError() throws IOException {
         LocalCluster cluster = cluster();
-        NodeJvm failing = java("failing", "echo starting; echo 'data-dir: not writable' >&2; exit 5");
-        NodeProcess process = start(cluster, failing).get(0);
-        await(process::isGone);
-        assertThat(process.lastWords(3)).containsExactly("data-dir: not writable");
+        NodeCommandLine failing = java("failing", "echo starting; echo 'data-dir: not writable' >&2; exit 5");
+        LocalNodeProcess process = start(cluster, failing).get(0);
+        await(process::isFullyStopped);
+        assertThat(process.lastOutput(3)).containsExactly("data-dir: not writable");
     }
 
     @Test
-    void thePlanIsFixedOnceANodeWasStarted() {
-        LocalCluster other = LocalCluster.findOrCreate(folder, new ClusterPlan(5, PORT_OFFSET), clock);
-        assertThat(other.plan().nodeCount()).isEqualTo(5);
+    void specIsFixedOnceANodeWasStarted() {
+        LocalCluster other = LocalCluster.findOrCreate(folder, new LocalClusterSpec(5, PORT_OFFSET), clock);
+        assertThat(other.spec().nodeCount()).isEqualTo(5);
         start(cluster());
-        assertThatThrownBy(() -> LocalCluster.findOrCreate(folder, new ClusterPlan(5, PORT_OFFSET), clock))
+        assertThatThrownBy(() -> LocalCluster.findOrCreate(folder, new LocalClusterSpec(5, PORT_OFFSET), clock))
                 .isInstanceOf(LocalClusterException.class)
                 .hasMessageContaining("has 3 nodes")
                 .hasMessageContaining("--delete-data");
     }
 
     @Test
-    void oneCommandAtATime() {
+    void lockExcludesASecondCommand() {
         LocalCluster cluster = cluster();
-        try (ClusterLock held = ClusterLock.take(folder)) {
+        try (ClusterLock held = ClusterLock.acquire(folder)) {
             assertThatThrownBy(cluster::stopAll)
                     .isInstanceOf(LocalClusterException.class)
                     .hasMessageContaining("another registryctl");
@@ -149,7 +149,7 @@ class LocalClusterTest {
     }
 
     @Test
-    void deletesOnlyWhatIsStopped() {
+    void deletesOnlyAStoppedCluster() {
         LocalCluster cluster = cluster();
         start(cluster);
         assertThatThrownBy(cluster::delete)
@@ -161,38 +161,39 @@ class LocalClusterTest {
     }
 
     private void await(BooleanSupplier condition) {
-        assertThat(Patience.of(clock, Duration.ofMinutes(5), Duration.ofMillis(50))
+        assertThat(PollingDeadline.of(clock, Duration.ofMinutes(5), Duration.ofMillis(50))
                         .await(condition))
                 .isTrue();
     }
 
     private LocalCluster cluster() {
-        return LocalCluster.findOrCreate(folder, new ClusterPlan(3, PORT_OFFSET), clock);
+        return LocalCluster.findOrCreate(folder, new LocalClusterSpec(3, PORT_OFFSET), clock);
     }
 
-    private List<NodeProcess> start(LocalCluster cluster) {
-        return cluster.start(cluster.plan().nodes(), jvm("waiting"), distribution, NOT_SUPERVISED);
+    private List<LocalNodeProcess> start(LocalCluster cluster) {
+        return cluster.start(cluster.spec().nodes(), jvm("waiting"), distribution, NOT_SUPERVISED);
     }
 
-    private List<NodeProcess> start(LocalCluster cluster, NodeJvm jvm) {
+    private List<LocalNodeProcess> start(LocalCluster cluster, NodeCommandLine jvm) {
         return cluster.start(List.of(node(cluster, 1)), jvm, distribution, NOT_SUPERVISED);
     }
 
     /** Creates a stub launcher that runs a script and ignores its arguments, which stay visible on its command line. */
-    private NodeJvm java(String name, String script) throws IOException {
+    private NodeCommandLine java(String name, String script) throws IOException {
         Files.writeString(temporary.resolve(name), script + "\n");
         return jvm(name);
     }
 
-    private NodeJvm jvm(String name) {
-        return new NodeJvm(temporary, temporary.resolve(name));
+    private NodeCommandLine jvm(String name) {
+        return new NodeCommandLine(temporary, temporary.resolve(name));
     }
 
     private static LocalNode node(LocalCluster cluster, int number) {
-        return cluster.plan().nodes().get(number - 1);
+        return cluster.spec().nodes().get(number - 1);
     }
 
-    private static Set<NodeProcess.State> states(LocalCluster cluster) {
-        return Set.copyOf(cluster.processes().stream().map(NodeProcess::state).toList());
+    private static Set<LocalNodeProcess.State> states(LocalCluster cluster) {
+        return Set.copyOf(
+                cluster.processes().stream().map(LocalNodeProcess::state).toList());
     }
 }

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 class NodeConfigFileTest {
 
     @Test
-    void namesEveryVoterAndThenTheNode() {
-        ClusterPlan plan = new ClusterPlan(3, 0);
-        assertThat(NodeConfigFile.yaml(plan, plan.nodes().get(1), Path.of("/x/n2/data")))
+    void listsAllMembersAndThenTheNode() {
+        LocalClusterSpec spec = new LocalClusterSpec(3, 0);
+        assertThat(NodeConfigFile.yaml(spec, spec.nodes().get(1), Path.of("/x/n2/data")))
                 .isEqualTo("""
                         # Written by registryctl; replaced at every start of the node.
                         cluster:
@@ -29,18 +29,18 @@ class NodeConfigFileTest {
 
     @Test
     void aFolderOfAnyNameIsQuoted() {
-        ClusterPlan plan = new ClusterPlan(3, 0);
-        assertThat(NodeConfigFile.yaml(plan, plan.nodes().get(0), Path.of("/x: {y}/\"z\"\\")))
+        LocalClusterSpec spec = new LocalClusterSpec(3, 0);
+        assertThat(NodeConfigFile.yaml(spec, spec.nodes().get(0), Path.of("/x: {y}/\"z\"\\")))
                 .contains("data-dir: \"/x: {y}/\\\"z\\\"\\\\\"\n");
     }
 
     @Test
     void everyNodeHasItsOwnPortForEachApi() {
-        ClusterPlan plan = new ClusterPlan(3, 10);
-        LocalNode second = plan.nodes().get(1);
+        LocalClusterSpec spec = new LocalClusterSpec(3, 10);
+        LocalNode second = spec.nodes().get(1);
 
-        assertThat(NodeConfigFile.apis(plan, second)).isEqualTo("dns: {port: 8612}\n");
-        assertThat(NodeConfigFile.apis(plan.withAllApis(true), second)).isEqualTo("""
+        assertThat(NodeConfigFile.apis(spec, second)).isEqualTo("dns: {port: 8612}\n");
+        assertThat(NodeConfigFile.apis(spec.withAllApis(true), second)).isEqualTo("""
                 dns: {enabled: true, port: 8612}
                 consul: {enabled: true, port: 8512}
                 eureka: {enabled: true, port: 8772}
@@ -58,11 +58,11 @@ class NodeConfigFileTest {
 
     @Test
     void largestOffsetLeavesNoPortsForTheApis() {
-        ClusterPlan plan = new ClusterPlan(3, 57_000);
+        LocalClusterSpec spec = new LocalClusterSpec(3, 57_000);
 
-        assertThat(NodeConfigFile.apis(plan, plan.nodes().get(0))).isEmpty();
+        assertThat(NodeConfigFile.apis(spec, spec.nodes().get(0))).isEmpty();
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> plan.withAllApis(true))
+                .isThrownBy(() -> spec.withAllApis(true))
                 .withMessageContaining("0..56772");
     }
 }

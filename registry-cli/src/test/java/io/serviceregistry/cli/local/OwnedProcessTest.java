@@ -3,7 +3,7 @@ package io.serviceregistry.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.cli.testkit.ManualClock;
-import io.serviceregistry.cli.time.Patience;
+import io.serviceregistry.cli.time.PollingDeadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,69 +24,69 @@ class OwnedProcessTest {
     Path temporary = Path.of("");
 
     private Path pidFile = Path.of("");
-    private String mark = "";
+    private String marker = "";
     private @Nullable Process process;
 
     @BeforeEach
-    void startAProcessThatMentionsItsMark() throws IOException {
+    void startProcessWithMarkerArgument() throws IOException {
         pidFile = temporary.resolve("node.pid");
-        mark = Files.writeString(temporary.resolve("node.yaml"), "").toString();
-        process = new ProcessBuilder("tail", "-f", mark).start();
+        marker = Files.writeString(temporary.resolve("node.yaml"), "").toString();
+        process = new ProcessBuilder("tail", "-f", marker).start();
         new PidFile(process().pid(), started()).write(pidFile);
     }
 
     @AfterEach
-    void end() {
+    void killProcess() {
         process().destroyForcibly();
     }
 
     @Test
-    void oursIsFound() {
-        assertThat(OwnedProcess.find(pidFile, mark))
+    void findsTheStartedProcess() {
+        assertThat(OwnedProcess.find(pidFile, marker))
                 .map(OwnedProcess::pid)
                 .contains(process().pid());
     }
 
     @Test
-    void anotherProcessThatGotThePidIsNotOurs() throws IOException {
+    void ignoresAProcessThatReusesThePid() throws IOException {
         new PidFile(process().pid(), started().minus(Duration.ofSeconds(10))).write(pidFile);
-        assertThat(OwnedProcess.find(pidFile, mark)).isEmpty();
+        assertThat(OwnedProcess.find(pidFile, marker)).isEmpty();
     }
 
     @Test
-    void aProcessThatDoesNotMentionTheMarkIsNotOurs() {
+    void ignoresAProcessWithoutTheMarkerArgument() {
         assertThat(OwnedProcess.find(pidFile, "/another/node.yaml")).isEmpty();
     }
 
     @Test
-    void aPidFileThatMakesNoSenseNamesNobody() throws IOException {
+    void ignoresAMalformedOrMissingPidFile() throws IOException {
         Files.writeString(pidFile, "pid=" + process().pid() + "\n");
-        assertThat(OwnedProcess.find(pidFile, mark)).isEmpty();
+        assertThat(OwnedProcess.find(pidFile, marker)).isEmpty();
         Files.writeString(pidFile, "\u0000\u0000");
-        assertThat(OwnedProcess.find(pidFile, mark)).isEmpty();
+        assertThat(OwnedProcess.find(pidFile, marker)).isEmpty();
         Files.delete(pidFile);
-        assertThat(OwnedProcess.find(pidFile, mark)).isEmpty();
+        assertThat(OwnedProcess.find(pidFile, marker)).isEmpty();
     }
 
     @Test
     void pausesAndResumes() {
-        OwnedProcess ours = OwnedProcess.find(pidFile, mark).orElseThrow();
-        assertThat(ours.isPaused()).isFalse();
-        ours.pause();
-        assertThat(patience().await(ours::isPaused)).isTrue();
-        ours.resume();
-        assertThat(patience().await(() -> !ours.isPaused())).isTrue();
+        OwnedProcess owned = OwnedProcess.find(pidFile, marker).orElseThrow();
+        assertThat(owned.isPaused()).isFalse();
+        owned.pause();
+        assertThat(patience().await(owned::isPaused)).isTrue();
+        owned.resume();
+        assertThat(patience().await(() -> !owned.isPaused())).isTrue();
     }
 
     @Test
-    void theDeadAreGone() throws InterruptedException {
-        OwnedProcess.find(pidFile, mark).orElseThrow().kill();
+    void doesNotFindAKilledProcess() throws InterruptedException {
+        OwnedProcess.find(pidFile, marker).orElseThrow().kill();
         assertThat(process().waitFor(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(OwnedProcess.find(pidFile, mark)).isEmpty();
+        assertThat(OwnedProcess.find(pidFile, marker)).isEmpty();
     }
 
-    private static Patience patience() {
-        return Patience.of(ManualClock.besideProcesses(), Duration.ofMinutes(1), Duration.ofMillis(50));
+    private static PollingDeadline patience() {
+        return PollingDeadline.of(ManualClock.forRealProcesses(), Duration.ofMinutes(1), Duration.ofMillis(50));
     }
 
     private Process process() {

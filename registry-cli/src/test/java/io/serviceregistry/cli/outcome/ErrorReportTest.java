@@ -35,56 +35,56 @@ class ErrorReportTest {
         "MEMBER_NOT_FOUND, 3",
         "MEMBERSHIP_REFUSED, 1"
     })
-    void scriptsLearnTheReasonFromTheExitCode(ErrorReason reason, int exitCode) {
-        RegistryException refused = refused(reason, Outcome.NOT_APPLIED, Map.of());
-        assertThat(ErrorReport.of(refused).exitCode().number()).isEqualTo(exitCode);
+    void mapsErrorReasonsToExitCodes(ErrorReason reason, int exitCode) {
+        RegistryException failure = failure(reason, Outcome.NOT_APPLIED, Map.of());
+        assertThat(ErrorReport.of(failure).exitCode().number()).isEqualTo(exitCode);
     }
 
     @Test
-    void whatMayHaveBeenAppliedIsNeverCalledUnavailable() {
-        RegistryException refused = refused(ErrorReason.UNREACHABLE, Outcome.INDETERMINATE, Map.of());
-        assertThat(ErrorReport.of(refused).exitCode()).isEqualTo(ExitCode.INDETERMINATE);
+    void indeterminateOutcomeIsNotReportedAsUnavailable() {
+        RegistryException failure = failure(ErrorReason.UNREACHABLE, Outcome.INDETERMINATE, Map.of());
+        assertThat(ErrorReport.of(failure).exitCode()).isEqualTo(CliExitCode.INDETERMINATE);
     }
 
     @Test
-    void theErrorObjectCarriesWhatTheRegistrySaid() {
-        RegistryException refused = refused(
+    void jsonIncludesTheServersErrorDetails() {
+        RegistryException failure = failure(
                 ErrorReason.INVALID_FIELD,
                 Outcome.NOT_APPLIED,
                 Map.of("field", "instance.weight", "value", "0", "rule", "1..1000000", "outcome", "not_applied"));
-        assertThat(ErrorReport.of(refused).json()).hasToString("""
+        assertThat(ErrorReport.of(failure).json()).hasToString("""
                         {"error":{"reason":"INVALID_FIELD","message":"refused","exit_code":2,"field":"instance.weight",\
                         "outcome":"not_applied","rule":"1..1000000","value":"0"}}""");
     }
 
     @Test
-    void theLineSaysWhyAConnectionFailed() {
-        RegistryException refused = new RegistryException(
+    void lineIncludesTheCauseOfAConnectionFailure() {
+        RegistryException failure = new RegistryException(
                 "Discover at localhost:1: io exception\nsecond line",
                 new ErrorDetails(ErrorReason.UNREACHABLE, Outcome.NOT_APPLIED, true, Map.of()),
                 new IOException("io exception", new IOException("Connection refused")));
-        assertThat(ErrorReport.of(refused).line())
+        assertThat(ErrorReport.of(failure).line())
                 .isEqualTo("registryctl: Discover at localhost:1: io exception (Connection refused)");
     }
 
     @Test
-    void silenceComesWithTheOptionThatWaitsLonger() {
-        RegistryException silent = new RegistryException(
+    void timeoutSuggestsTheTimeoutOption() {
+        RegistryException timeout = new RegistryException(
                 "Status at localhost:1: no answer within 10 s",
                 new ErrorDetails(ErrorReason.UNREACHABLE, Outcome.NOT_APPLIED, true, Map.of()),
                 null);
-        assertThat(ErrorReport.of(silent).line())
+        assertThat(ErrorReport.of(timeout).line())
                 .isEqualTo(
                         "registryctl: Status at localhost:1: no answer within 10 s; --timeout sets how long to wait");
     }
 
     @Test
-    void aValueFromWindowsDoesNotCutTheReasonOff() {
-        RegistryException refused = new RegistryException(
+    void lineBreakInAValueDoesNotTruncateTheMessage() {
+        RegistryException failure = new RegistryException(
                 "service: payments\r (expected: 1..128 bytes of [A-Za-z0-9._-])",
                 new ErrorDetails(ErrorReason.INVALID_FIELD, Outcome.NOT_APPLIED, false, Map.of()),
                 null);
-        assertThat(ErrorReport.of(refused).line())
+        assertThat(ErrorReport.of(failure).line())
                 .isEqualTo("registryctl: service: payments\\r (expected: 1..128 bytes of [A-Za-z0-9._-])");
         assertThat(ErrorReport.of(new IllegalArgumentException("address: a\nb (expected: host:port)"))
                         .line())
@@ -92,13 +92,13 @@ class ErrorReportTest {
     }
 
     @Test
-    void valuesThatTheTypesRefuseAreUsageErrors() {
+    void illegalArgumentsAreUsageErrors() {
         assertThat(ErrorReport.of(new IllegalArgumentException("weight: 0 (expected: > 0)"))
                         .exitCode())
-                .isEqualTo(ExitCode.USAGE);
+                .isEqualTo(CliExitCode.USAGE);
     }
 
-    private static RegistryException refused(ErrorReason reason, Outcome outcome, Map<String, String> particulars) {
-        return new RegistryException("refused", new ErrorDetails(reason, outcome, false, particulars), null);
+    private static RegistryException failure(ErrorReason reason, Outcome outcome, Map<String, String> details) {
+        return new RegistryException("refused", new ErrorDetails(reason, outcome, false, details), null);
     }
 }

@@ -14,7 +14,7 @@ class HumanDurationTest {
 
     @ParameterizedTest
     @CsvFileSource(files = "../registry-node/src/test/resources/durations.csv", delimiter = '|', numLinesToSkip = 2)
-    void readsWhatTheConfigurationOfANodeTakes(String text, @Nullable Long millis) {
+    void parsesTheSameSyntaxAsTheNodeConfiguration(String text, @Nullable Long millis) {
         if (millis == null) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> HumanDuration.parse(text))
@@ -25,7 +25,7 @@ class HumanDurationTest {
     }
 
     @Test
-    void asksForTheUnitOfANumber() {
+    void rejectsANumberWithoutAUnit() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> HumanDuration.parse("30"))
                 .withMessageContaining("such as 30ms or 30s");
@@ -54,7 +54,7 @@ class HumanDurationTest {
     }
 
     @Test
-    void showsTimeThatIsPastAsNegative() {
+    void formatsNegativeDurations() {
         assertThat(HumanDuration.format(Duration.ofSeconds(-5))).isEqualTo("-5s");
     }
 }

@@ -8,19 +8,19 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class ProgressLineTest {
-    private static final String NEW_START = "\r\u001b[K";
+    private static final String CLEAR_LINE = "\r\u001b[K";
 
     private final ManualClock clock = new ManualClock();
     private final RecordingTerminal recording = new RecordingTerminal();
 
     @Test
-    void aFileGetsALineASecondAndNothingOfWhatIsOverSooner() {
+    void printsAtMostOneLinePerSecondWithoutATerminal() {
         try (ProgressLine line = new ProgressLine(recording.terminal(), clock)) {
             line.bytes("verifying", 1 << 20, 4 << 20);
-            clock.pause(Duration.ofSeconds(1));
+            clock.sleep(Duration.ofSeconds(1));
             line.bytes("verifying", 2 << 20, 4 << 20);
             line.bytes("verifying", 3 << 20, 4 << 20);
-            clock.pause(Duration.ofSeconds(1));
+            clock.sleep(Duration.ofSeconds(1));
             line.bytes("n1:7401", 4 << 20);
         }
         assertThat(recording.err().lines())
@@ -28,27 +28,27 @@ class ProgressLineTest {
     }
 
     @Test
-    void aTerminalGetsABarThatIsWrittenOverAndTakenAway() {
-        Terminal terminal = recording.liveTerminal();
+    void overwritesAndErasesTheBarOnATerminal() {
+        Terminal terminal = recording.interactiveTerminal();
         try (ProgressLine line = new ProgressLine(terminal, clock)) {
-            clock.pause(Duration.ofMillis(100));
+            clock.sleep(Duration.ofMillis(100));
             line.bytes("verifying", 512, 1024);
             line.step("writing");
             terminal.notice("a word in between");
             line.step("still writing");
         }
-        terminal.answer("done");
+        terminal.print("done");
         assertThat(recording.err())
-                .isEqualTo(NEW_START + "verifying: [############------------] 50 %, 0 of 1 KiB, 5 KiB/s" + NEW_START
-                        + "writing" + NEW_START + "a word in between" + System.lineSeparator() + NEW_START
-                        + "still writing" + NEW_START);
+                .isEqualTo(CLEAR_LINE + "verifying: [############------------] 50 %, 0 of 1 KiB, 5 KiB/s" + CLEAR_LINE
+                        + "writing" + CLEAR_LINE + "a word in between" + System.lineSeparator() + CLEAR_LINE
+                        + "still writing" + CLEAR_LINE);
     }
 
     @Test
-    void anEmptyWholeIsDone() {
-        clock.pause(Duration.ofSeconds(1));
-        try (ProgressLine line = new ProgressLine(recording.liveTerminal(), clock)) {
-            clock.pause(Duration.ofSeconds(1));
+    void zeroTotalIsShownAsComplete() {
+        clock.sleep(Duration.ofSeconds(1));
+        try (ProgressLine line = new ProgressLine(recording.interactiveTerminal(), clock)) {
+            clock.sleep(Duration.ofSeconds(1));
             line.bytes("verifying", 0, 0);
         }
         assertThat(recording.err()).contains("[########################] 100 %");

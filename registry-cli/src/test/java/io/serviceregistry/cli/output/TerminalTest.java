@@ -8,19 +8,19 @@ import org.junit.jupiter.api.Test;
 class TerminalTest {
 
     @Test
-    void coloursForPeopleOnly() {
-        assertThat(Terminal.ofProcess(true, false, Map.of()).style()).isEqualTo(Style.COLOURED);
-        assertThat(Terminal.ofProcess(false, false, Map.of()).style()).isEqualTo(Style.PLAIN);
+    void usesColorsOnlyOnATty() {
+        assertThat(Terminal.ofProcess(true, false, Map.of()).style()).isEqualTo(ColorMode.COLOURED);
+        assertThat(Terminal.ofProcess(false, false, Map.of()).style()).isEqualTo(ColorMode.PLAIN);
     }
 
     @Test
-    void coloursNothingWhenAskedNotTo() {
+    void honorsNoColorAndDumbTerminals() {
         assertThat(Terminal.ofProcess(true, false, Map.of("NO_COLOR", "1")).style())
-                .isEqualTo(Style.PLAIN);
+                .isEqualTo(ColorMode.PLAIN);
         assertThat(Terminal.ofProcess(true, false, Map.of("TERM", "dumb")).style())
-                .isEqualTo(Style.PLAIN);
+                .isEqualTo(ColorMode.PLAIN);
         assertThat(Terminal.ofProcess(true, false, Map.of("NO_COLOR", "")).style())
                 .as("no-color.org: an empty value is ignored")
-                .isEqualTo(Style.COLOURED);
+                .isEqualTo(ColorMode.COLOURED);
     }
 }

@@ -51,8 +51,9 @@ class FileTemplateTest {
         "http://[64:ff9b::10.0.0.1], [64:ff9b::a00:1]:80 true",
         "http://3com.example., 3com.example.:80 false"
     })
-    void addressIsHostAndPortAlone(String uri, String expected) {
-        assertThat(each("{{address}} {{ip}}", InstanceSpec.of("pay", "p", uri))).isEqualTo(expected);
+    void addressHasOnlyHostAndPort(String uri, String expected) {
+        assertThat(renderEach("{{address}} {{ip}}", InstanceSpec.of("pay", "p", uri)))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -75,11 +76,11 @@ class FileTemplateTest {
                 "[1::2::3]",
                 "a123456789b123456789c123456789d123456789e123456789f123456789g123.example"
             })
-    void unusableHostIsLeftOutWithAWarning(String host) {
+    void skipsAnUnusableHostWithAWarning(String host) {
         InstanceSpec odd =
                 InstanceSpec.of("pay", "odd", "http://user:secret@" + host).withWeight(1_000_000);
 
-        assertThat(each("{{address}} {{weight256}}", odd, P1)).isEqualTo("10.0.0.1:80 100");
+        assertThat(renderEach("{{address}} {{weight256}}", odd, P1)).isEqualTo("10.0.0.1:80 100");
         assertThat(warnings)
                 .singleElement()
                 .asString()
@@ -89,7 +90,7 @@ class FileTemplateTest {
 
     @Test
     void endpointNamedIpReplacesAnUnusableHost() {
-        assertThat(each(
+        assertThat(renderEach(
                         "{{address}}",
                         InstanceSpec.of("pay", "p", "http://123456789012").withEndpoint("ip", "http://10.0.0.2")))
                 .isEqualTo("10.0.0.2:80");
@@ -101,8 +102,8 @@ class FileTemplateTest {
                 "t",
                 "{{#services shop/ zone=a}}{{name}}:{{#instances}}{{name}}/{{id}}{{/instances}}{{^instances}}none{{/instances}} {{/services}}",
                 "");
-        Selection selection =
-                new Selection(List.of(P1.key(), InstanceKey.of("down", "1"), InstanceKey.of("Pay", "1")), List.of(P1));
+        SectionInstances selection = new SectionInstances(
+                List.of(P1.key(), InstanceKey.of("down", "1"), InstanceKey.of("Pay", "1")), List.of(P1));
 
         assertThat(template.queries())
                 .containsExactly(ViewQuery.of("").inNamespace("shop").withSelector("zone=a"));
@@ -120,36 +121,36 @@ class FileTemplateTest {
                 "{{#meta.a.b}}{{.}}{{/meta.a.b}}",
                 "{{#tags}}{{.}}{{/tags}}"
             })
-    void textOfARegistrantIsOneWordHoweverItIsPrinted(String tag) {
+    void sanitizesRegistrantTextInEveryKindOfTag(String tag) {
         String text = "x;}\r\ninclude /etc/* #\"'$a`\\" + "y".repeat(5_000);
         InstanceSpec spec = InstanceSpec.of("pay", text, "http://h")
                 .withMetadata(Map.of("a.b", text))
                 .withTags(Set.of(text));
 
-        assertThat(each(tag, spec)).matches("x____include__etc_+a__y+").hasSize(255);
+        assertThat(renderEach(tag, spec)).matches("x____include__etc_+a__y+").hasSize(255);
     }
 
     @Test
-    void whatIsMissingIsAWordTooAndFalse() {
-        assertThat(each(
+    void missingValueRendersAsPlaceholderAndIsFalse() {
+        assertThat(renderEach(
                         "{{zone}} {{meta.v}} {{^meta.v}}a{{/meta.v}}{{^tag.t}}b{{/tag.t}}{{^endpoint.e}}c{{/endpoint.e}}",
                         P1))
                 .isEqualTo("_ _ abc");
-        assertThat(each("{{.}}", P1)).isEqualTo("_");
+        assertThat(renderEach("{{.}}", P1)).isEqualTo("_");
     }
 
     @Test
     void namedEndpointHasItsOwnAddress() {
         InstanceSpec spec = P1.withEndpoint("admin", "http://h:9");
 
-        assertThat(each("{{port}} {{#endpoint.admin}}{{id}} {{port}}{{/endpoint.admin}}", spec))
+        assertThat(renderEach("{{port}} {{#endpoint.admin}}{{id}} {{port}}{{/endpoint.admin}}", spec))
                 .isEqualTo("80 p1 9");
     }
 
     @Test
     void weightsAreScaledIntoTheRangeOfHaproxy() {
-        assertThat(each("{{weight256}} ", P1.withWeight(100))).isEqualTo("100 ");
-        assertThat(each("{{weight256}} ", P1.withWeight(1), P1.withWeight(500), P1.withWeight(1_000)))
+        assertThat(renderEach("{{weight256}} ", P1.withWeight(100))).isEqualTo("100 ");
+        assertThat(renderEach("{{weight256}} ", P1.withWeight(1), P1.withWeight(500), P1.withWeight(1_000)))
                 .isEqualTo("1 128 256 ");
     }
 
@@ -172,41 +173,41 @@ class FileTemplateTest {
         "{{#service a}}x{/service a}}, lacks a brace",
         "'', no service"
     })
-    void mistakeShowsWithoutAnyInstance(String text, String said) {
+    void detectsErrorsWhenParsing(String text, String message) {
         assertThatThrownBy(() -> new FileTemplate("t", text, ""))
                 .isInstanceOf(CliException.class)
-                .hasMessageContaining(said);
+                .hasMessageContaining(message);
     }
 
     @Test
     void bracesOfOtherLanguagesStayText() {
-        assertThat(each("{\"a\":{\"p\":{{port}} }} t = {x={y}} {{! {{port} }}${host}", P1))
+        assertThat(renderEach("{\"a\":{\"p\":{{port}} }} t = {x={y}} {{! {{port} }}${host}", P1))
                 .isEqualTo("{\"a\":{\"p\":80 }} t = {x={y}} ${host}");
-        assertThat(each("{{=<% %>=}}{{port}<%={{ }}=%>", P1)).isEqualTo("{{port}");
+        assertThat(renderEach("{{=<% %>=}}{{port}<%={{ }}=%>", P1)).isEqualTo("{{port}");
     }
 
     @Test
-    void nothingIsRenderedUntilTheRegistryHasToldOfEveryService() {
+    void rendersNothingUntilEveryViewHasSynced() {
         Map<String, ServiceSnapshot> known = new HashMap<>();
-        Rendering rendering = new Rendering(
+        TemplateRenderer rendering = new TemplateRenderer(
                 Map.of(
                         Path.of("f"),
                         new FileTemplate("t", "{{^service a}}a{{/service a}}{{^service b}}b{{/service b}}", "")),
                 query -> known.getOrDefault(query.service(), ServiceSnapshot.NONE),
                 warnings::add);
         for (String service : List.of("a", "b")) {
-            assertThat(rendering.findTexts()).isEmpty();
+            assertThat(rendering.tryRender()).isEmpty();
             known.put(service, ServiceSnapshot.registry(1, List.of(), EmptyReason.NO_SUCH_SERVICE));
         }
 
-        assertThat(rendering.findTexts()).contains(Map.of(Path.of("f"), "ab"));
+        assertThat(rendering.tryRender()).contains(Map.of(Path.of("f"), "ab"));
     }
 
-    private String each(String body, InstanceSpec... instances) {
+    private String renderEach(String body, InstanceSpec... instances) {
         return render(new FileTemplate("t", "{{#service pay}}" + body + "{{/service pay}}", ""), instances);
     }
 
     private String render(FileTemplate template, InstanceSpec... instances) {
-        return template.render(query -> Selection.ofHealthy(List.of(instances)), warnings::add);
+        return template.render(query -> SectionInstances.ofHealthy(List.of(instances)), warnings::add);
     }
 }

@@ -2,7 +2,7 @@ package io.serviceregistry.cli.template;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.cli.testkit.Fixtures;
+import io.serviceregistry.cli.testkit.ResponseFixtures;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.WatchedInstances;
@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 class NamespaceSnapshotsTest {
-    private static final Instance P1 = Fixtures.fullInstance();
+    private static final Instance P1 = ResponseFixtures.fullInstance();
     private static final WatchedInstances WITH_P1 = WatchedInstances.copyOf(9, Map.of(P1.key(), P1));
 
     private final NamespaceSnapshots snapshots = new NamespaceSnapshots();
@@ -24,7 +24,7 @@ class NamespaceSnapshotsTest {
     }
 
     @Test
-    void deregisteredInstanceLeavesAtOnce() {
+    void deregisteredInstanceIsRemovedImmediately() {
         assertThat(snapshots.of(WITH_P1, 0)).isSameAs(snapshots.of(WITH_P1, 1));
         assertThat(snapshots.of(WatchedInstances.copyOf(10, Map.of()), 1).all()).isEmpty();
     }

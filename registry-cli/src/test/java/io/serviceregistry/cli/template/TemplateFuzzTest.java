@@ -2,7 +2,7 @@ package io.serviceregistry.cli.template;
 
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.client.InstanceSpec;
-import io.serviceregistry.node.testkit.Fuzz;
+import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,11 +16,11 @@ class TemplateFuzzTest {
                 "{{! ü }}{{#service shop/web zone=a}}{{host}}:{{port}}{{#tags}}{{.}}{{/tags}}{{^-last}},{{/-last}}\n"
                         + "{{/service}}{{^service web}}none{{/service}}{{#services a/}}{{name}}{{#instances}}{{id}}{{/instances}}{{/services}}{{=< >=}}<#service b><id></service b>";
 
-        Fuzz.text(
+        ParserFuzzer.text(
                 getClass(),
                 good,
                 CliException.class,
                 text -> new FileTemplate("t", text, "default")
-                        .render(query -> Selection.ofHealthy(ONE), warning -> {}));
+                        .render(query -> SectionInstances.ofHealthy(ONE), warning -> {}));
     }
 }

@@ -1,25 +1,25 @@
 package io.serviceregistry.cli.testkit;
 
-import io.serviceregistry.cli.time.Clock;
+import io.serviceregistry.cli.time.CliClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 
 /** A fake clock on which sleeping advances the time and returns immediately. */
-public final class ManualClock implements Clock {
-    private final boolean givesTurns;
+public final class ManualClock implements CliClock {
+    private final boolean sleepsForReal;
     private long nanos;
 
     public ManualClock() {
         this(false);
     }
 
-    private ManualClock(boolean givesTurns) {
-        this.givesTurns = givesTurns;
+    private ManualClock(boolean sleepsForReal) {
+        this.sleepsForReal = sleepsForReal;
     }
 
     /** Returns a clock that also really sleeps for a fifth of each duration, so that child processes can make progress. */
-    public static ManualClock besideProcesses() {
+    public static ManualClock forRealProcesses() {
         return new ManualClock(true);
     }
 
@@ -34,9 +34,9 @@ public final class ManualClock implements Clock {
     }
 
     @Override
-    public synchronized void pause(Duration duration) {
+    public synchronized void sleep(Duration duration) {
         nanos += duration.toNanos();
-        if (givesTurns) {
+        if (sleepsForReal) {
             LockSupport.parkNanos(duration.toNanos() / 5);
         }
     }

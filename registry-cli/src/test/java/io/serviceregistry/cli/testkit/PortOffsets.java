@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.testkit;
 
-import io.serviceregistry.cli.local.ClusterPlan;
+import io.serviceregistry.cli.local.LocalClusterSpec;
 import io.serviceregistry.cli.local.LocalNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -22,27 +22,27 @@ public final class PortOffsets {
     private static final List<Integer> BLOCKS = List.of(400, 1_600, 2_000, 2_400);
 
     /** The sockets that reserve the offsets. They stay open until the process exits. */
-    private static final List<ServerSocket> HELD = new ArrayList<>();
+    private static final List<ServerSocket> RESERVATIONS = new ArrayList<>();
 
     private PortOffsets() {}
 
     /** Reserves and returns an unused offset. */
-    public static int take() {
-        return takeOneOf(BLOCKS.stream()
+    public static int reserve() {
+        return reserveOneOf(BLOCKS.stream()
                 .flatMap(block -> IntStream.range(0, 10).mapToObj(i -> block + 10 * i))
                 .toList());
     }
 
     /** Reserves and returns an offset for a cluster with {@code --all-apis}. */
-    public static int takeForAllApis() {
-        return takeOneOf(List.of(10, 20, 30, 40, 50));
+    public static int reserveForAllApis() {
+        return reserveOneOf(List.of(10, 20, 30, 40, 50));
     }
 
-    private static synchronized int takeOneOf(List<Integer> offsets) {
+    private static synchronized int reserveOneOf(List<Integer> offsets) {
         for (int offset : offsets) {
             try {
-                HELD.add(listen(7_400 + offset));
-                for (LocalNode node : new ClusterPlan(5, offset).nodes()) {
+                RESERVATIONS.add(listen(7_400 + offset));
+                for (LocalNode node : new LocalClusterSpec(5, offset).nodes()) {
                     for (int port : node.ports().values()) {
                         listen(port).close();
                     }

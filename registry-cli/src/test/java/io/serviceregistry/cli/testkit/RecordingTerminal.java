@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.testkit;
 
-import io.serviceregistry.cli.output.Style;
+import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.output.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -17,16 +17,16 @@ public final class RecordingTerminal {
     }
 
     /** Returns an interactive terminal, on which progress lines are overwritten. */
-    public Terminal liveTerminal() {
+    public Terminal interactiveTerminal() {
         return terminal(true);
     }
 
-    private Terminal terminal(boolean live) {
+    private Terminal terminal(boolean interactive) {
         return new Terminal(
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
-                Style.PLAIN,
-                live);
+                ColorMode.PLAIN,
+                interactive);
     }
 
     /** Returns the captured standard output. */

@@ -1,8 +1,8 @@
 package io.serviceregistry.cli.testkit;
 
 import io.serviceregistry.cli.command.RegistryCtl;
-import io.serviceregistry.cli.command.Surroundings;
-import io.serviceregistry.cli.time.Clock;
+import io.serviceregistry.cli.command.common.ProcessContext;
+import io.serviceregistry.cli.time.CliClock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,10 +15,11 @@ public final class RunningCommand implements AutoCloseable {
     private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
     private final Thread thread;
 
-    public RunningCommand(Clock clock, List<String> arguments) {
-        Surroundings around = new Surroundings(Map.of(), null, "registryctl", Path.of(""), printed.terminal(), clock);
+    public RunningCommand(CliClock clock, List<String> arguments) {
+        ProcessContext context =
+                new ProcessContext(Map.of(), null, "registryctl", Path.of(""), printed.terminal(), clock);
         thread = new Thread(
-                () -> exitCode.complete(RegistryCtl.commandLine(around).execute(arguments.toArray(String[]::new))),
+                () -> exitCode.complete(RegistryCtl.commandLine(context).execute(arguments.toArray(String[]::new))),
                 "registryctl");
         thread.start();
     }
@@ -27,13 +28,13 @@ public final class RunningCommand implements AutoCloseable {
         return printed;
     }
 
-    public int awaitEnd() {
+    public int awaitExit() {
         return exitCode.orTimeout(2, TimeUnit.MINUTES).join();
     }
 
     @Override
     public void close() {
         thread.interrupt();
-        awaitEnd();
+        awaitExit();
     }
 }

@@ -12,7 +12,7 @@ import com.tngtech.archunit.lang.ArchRule;
 class ArchitectureTest {
 
     @ArchTest
-    static final ArchRule examplesUseWhatAnApplicationMay = noClasses()
+    static final ArchRule examplesUseOnlyThePublicClientApi = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -23,7 +23,7 @@ class ArchitectureTest {
             .because("what an example cannot do with the public client, an application cannot do either");
 
     @ArchTest
-    static final ArchRule ordersKnowPaymentsByTheirSchemaOnly = noClasses()
+    static final ArchRule ordersDependOnlyOnThePaymentSchema = noClasses()
             .that()
             .resideInAPackage("io.serviceregistry.examples.order..")
             .should()
@@ -32,7 +32,7 @@ class ArchitectureTest {
             .because("they are two processes, and find each other through the registry");
 
     @ArchTest
-    static final ArchRule namesSayWhat = noClasses()
+    static final ArchRule noVagueClassSuffixes = noClasses()
             .that()
             .resideOutsideOfPackage("io.serviceregistry.examples.proto..")
             .should()

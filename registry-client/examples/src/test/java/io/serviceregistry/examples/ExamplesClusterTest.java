@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs both example services against a real cluster, and verifies that kills, shutdowns and registry outages lose no orders. */
 class ExamplesClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String RATE = "50"; // so that calls are in flight during every fault
     private static final String DEADLINE_SECONDS = "60"; // so that a slow machine fails no order
     private static final int EXIT_OF_SIGTERM = 143;
@@ -39,19 +39,19 @@ class ExamplesClusterTest {
     private ExampleProcess second;
 
     /** The status line that the order service prints every second. */
-    private record Second(int failed, String chargedBy, boolean connected) {
+    private record StatusLine(int failed, String chargedBy, boolean connected) {
         private static final Pattern LINE =
                 Pattern.compile("o1: orders \\d+, failed (\\d+).* \\| (.*) \\| registry (connected|unreachable).*");
 
-        static Second well(String chargedBy) {
-            return new Second(0, chargedBy, true);
+        static StatusLine healthy(String chargedBy) {
+            return new StatusLine(0, chargedBy, true);
         }
 
-        static List<Second> of(List<String> lines) {
+        static List<StatusLine> of(List<String> lines) {
             return lines.stream()
                     .map(LINE::matcher)
                     .filter(Matcher::matches)
-                    .map(line -> new Second(
+                    .map(line -> new StatusLine(
                             Integer.parseInt(line.group(1)),
                             line.group(2).replaceAll(" \\d+", ""),
                             line.group(3).equals("connected")))
@@ -59,15 +59,15 @@ class ExamplesClusterTest {
         }
     }
 
-    /** The output of an order service after its first {@code begun} lines, that is, once both payment instances receive orders. */
-    private record Orders(ExampleProcess process, int begun) {
+    /** The output of an order service after its first {@code skippedLines} lines, that is, once both payment instances receive orders. */
+    private record OrderOutput(ExampleProcess process, int skippedLines) {
         private List<String> lines() {
             List<String> all = process.lines();
-            return all.subList(begun, all.size());
+            return all.subList(skippedLines, all.size());
         }
 
-        List<Second> seconds() {
-            return Second.of(lines());
+        List<StatusLine> seconds() {
+            return StatusLine.of(lines());
         }
 
         /** Returns the number of failed orders, including those that were in flight at shutdown. */
@@ -75,10 +75,10 @@ class ExamplesClusterTest {
             return total(lines(), "failed (\\d+)");
         }
 
-        void awaitSeconds(int atLeast, Predicate<Second> thatAreSo) {
-            await().atMost(PATIENCE)
+        void awaitSeconds(int atLeast, Predicate<StatusLine> condition) {
+            await().atMost(TIMEOUT)
                     .untilAsserted(
-                            () -> assertThat(seconds()).filteredOn(thatAreSo).hasSizeGreaterThanOrEqualTo(atLeast));
+                            () -> assertThat(seconds()).filteredOn(condition).hasSizeGreaterThanOrEqualTo(atLeast));
         }
     }
 
@@ -106,13 +106,13 @@ class ExamplesClusterTest {
     }
 
     @Test
-    void whenAPaymentInstanceIsKilledTheOtherTakesAllOrders() {
-        Orders orders = startOrders();
+    void ordersFailOverIfAPaymentInstanceIsKilled() {
+        OrderOutput orders = startOrders();
         first.kill();
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(orders.seconds())
                         .hasSizeGreaterThan(3)
-                        .endsWith(Second.well("p2"), Second.well("p2"), Second.well("p2")));
+                        .endsWith(StatusLine.healthy("p2"), StatusLine.healthy("p2"), StatusLine.healthy("p2")));
         assertThat(orders.process().terminate()).isEqualTo(EXIT_OF_SIGTERM);
         assertThat(orders.failed())
                 .as("what was in flight is tried again elsewhere: %s", orders.lines())
@@ -120,8 +120,8 @@ class ExamplesClusterTest {
     }
 
     @Test
-    void whenTheWholeRegistryIsAwayOrdersGoOn() {
-        Orders orders = startOrders("--attempts", "1");
+    void ordersContinueDuringARegistryOutage() {
+        OrderOutput orders = startOrders("--attempts", "1");
         nodes.ids().forEach(nodes::kill);
         orders.awaitSeconds(
                 4, second -> !second.connected() && second.chargedBy().equals("p1, p2"));
@@ -131,14 +131,14 @@ class ExamplesClusterTest {
         nodes.ids().forEach(nodes::start);
         awaitLine(first, "p1: the registry is back, lease \\d+");
         awaitLine(second, "p2: the registry is back, lease \\d+");
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(orders.seconds()).last().isEqualTo(Second.well("p1, p2")));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(orders.seconds()).last().isEqualTo(StatusLine.healthy("p1, p2")));
         assertThat(orders.failed()).as("%s", orders.lines()).isZero();
     }
 
     @Test
-    void whenAPaymentInstanceIsStoppedNoOrderFailsNorIsChargedTwice() {
-        Orders orders = startOrders("--attempts", "1");
+    void gracefulShutdownLosesAndDuplicatesNoOrder() {
+        OrderOutput orders = startOrders("--attempts", "1");
         assertThat(first.terminate()).isEqualTo(EXIT_OF_SIGTERM);
         orders.awaitSeconds(2, second -> second.chargedBy().equals("p2"));
         assertThat(orders.process().terminate()).isEqualTo(EXIT_OF_SIGTERM);
@@ -154,14 +154,14 @@ class ExamplesClusterTest {
     }
 
     /** Starts an order service with a long deadline, and waits until both payment instances receive its orders. */
-    private Orders startOrders(String... options) {
+    private OrderOutput startOrders(String... options) {
         List<String> args =
                 new ArrayList<>(List.of("--rate", RATE, "--deadline", DEADLINE_SECONDS, "--cache", views.toString()));
         args.addAll(List.of(options));
-        Orders orders = new Orders(start("order", args.toArray(String[]::new)), 0);
+        OrderOutput orders = new OrderOutput(start("order", args.toArray(String[]::new)), 0);
         orders.awaitSeconds(
                 1, second -> second.chargedBy().equals("p1, p2") && second.connected() && second.failed() == 0);
-        return new Orders(orders.process(), orders.process().lines().size());
+        return new OrderOutput(orders.process(), orders.process().lines().size());
     }
 
     private ExampleProcess start(String service, String... args) {
@@ -173,7 +173,7 @@ class ExamplesClusterTest {
     }
 
     private static void awaitLine(ExampleProcess process, String line) {
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(process.lines()).anyMatch(each -> each.matches(line)));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(process.lines()).anyMatch(each -> each.matches(line)));
     }
 
     private static int total(ExampleProcess process, String pattern) {

@@ -33,26 +33,26 @@ public final class Balancer {
     private final PickPolicy policy;
     private final List<Stage> stages;
     private final List<CallListener> listeners;
-    private final CallCounts counts = new CallCounts();
-    private volatile Shortlist shortlist = new Shortlist(ServiceSnapshot.NONE, -1, List.of(), List.of(), null);
+    private final InFlightCounters counts = new InFlightCounters();
+    private volatile CandidateSet cached = new CandidateSet(ServiceSnapshot.NONE, -1, List.of(), List.of(), null);
 
     private Balancer(Builder builder) {
         this.name = builder.name;
         this.current = builder.current;
         this.policy = builder.policy;
-        List<CallListener> hearing = new ArrayList<>(builder.listeners);
+        List<CallListener> allListeners = new ArrayList<>(builder.listeners);
         List<Stage> inOrder = new ArrayList<>();
         inOrder.add(builder.health);
         if (builder.outliers != null) {
             inOrder.add(builder.outliers);
-            hearing.add(0, builder.outliers);
+            allListeners.add(0, builder.outliers);
         }
         if (builder.zone != null) {
             inOrder.add(builder.zone);
         }
         inOrder.addAll(builder.stages);
         this.stages = List.copyOf(inOrder);
-        this.listeners = List.copyOf(hearing);
+        this.listeners = List.copyOf(allListeners);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class Balancer {
      * @throws NoInstanceException if no instance is available
      */
     public Choice choose() {
-        Shortlist list = upToDate();
+        CandidateSet list = currentCandidates();
         Picker picker = list.picker();
         if (picker == null) {
             throw new NoInstanceException(name, list.snapshot(), list.selections(), 0);
@@ -88,8 +88,8 @@ public final class Balancer {
         if (tried.isEmpty()) {
             return choose();
         }
-        Shortlist list = upToDate();
-        List<Candidate> left = list.candidatesBut(tried);
+        CandidateSet list = currentCandidates();
+        List<Candidate> left = list.candidatesExcept(tried);
         if (left.isEmpty()) {
             left = untried(list.selections().get(0).instances(), tried);
         }
@@ -110,12 +110,12 @@ public final class Balancer {
 
     /** Returns the instances that may currently be chosen, with their numbers of in-flight calls. */
     public List<Candidate> candidates() {
-        return upToDate().candidates();
+        return currentCandidates().candidates();
     }
 
     /** Returns the result of each stage in pipeline order, for logs and metrics. */
     public List<Selection> selections() {
-        return upToDate().selections();
+        return currentCandidates().selections();
     }
 
     List<CallListener> listeners() {
@@ -123,21 +123,21 @@ public final class Balancer {
     }
 
     /** Returns the number of registrations that have an in-flight call counter. */
-    int counted() {
+    int trackedCount() {
         return counts.size();
     }
 
-    private Shortlist upToDate() {
-        Shortlist list = shortlist;
-        return list.isOf(current.get(), epoch()) ? list : workOut();
+    private CandidateSet currentCandidates() {
+        CandidateSet list = cached;
+        return list.isCurrent(current.get(), epoch()) ? list : recompute();
     }
 
     /** Reruns the stages. Synchronized, and rereads the snapshot under the lock, so that an older result never replaces a newer one. */
-    private synchronized Shortlist workOut() {
+    private synchronized CandidateSet recompute() {
         ServiceSnapshot snapshot = current.get();
         long epoch = epoch(); // read first, so that a concurrent change forces another run
-        if (shortlist.isOf(snapshot, epoch)) {
-            return shortlist;
+        if (cached.isCurrent(snapshot, epoch)) {
+            return cached;
         }
         List<Selection> selections = new ArrayList<>();
         List<Instance> instances = snapshot.all();
@@ -146,11 +146,11 @@ public final class Balancer {
             selections.add(selection);
             instances = selection.instances();
         }
-        counts.forgetOthers(snapshot.all());
+        counts.prune(snapshot.all());
         List<Candidate> candidates = counts.candidates(instances);
         Picker picker = candidates.isEmpty() ? null : policy.over(candidates);
-        shortlist = new Shortlist(snapshot, epoch, List.copyOf(selections), candidates, picker);
-        return shortlist;
+        cached = new CandidateSet(snapshot, epoch, List.copyOf(selections), candidates, picker);
+        return cached;
     }
 
     private long epoch() {

@@ -50,12 +50,12 @@ public final class Candidate {
     }
 
     /** Increments the number of in-flight calls. */
-    void begin() {
+    void onCallStarted() {
         inFlight.incrementAndGet();
     }
 
     /** Decrements the number of in-flight calls. Must be called once for each started call. */
-    void end() {
+    void onCallFinished() {
         inFlight.decrementAndGet();
     }
 

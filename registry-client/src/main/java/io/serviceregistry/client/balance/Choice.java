@@ -28,7 +28,7 @@ public final class Choice implements AutoCloseable {
         this.balancer = balancer;
         this.candidate = candidate;
         this.triedBefore = triedBefore;
-        candidate.begin();
+        candidate.onCallStarted();
     }
 
     /** Returns the instance to call. */
@@ -95,7 +95,7 @@ public final class Choice implements AutoCloseable {
     private boolean end() {
         boolean first = ended.compareAndSet(false, true);
         if (first) {
-            candidate.end();
+            candidate.onCallFinished();
         }
         return first;
     }

@@ -37,10 +37,10 @@ public final class OutlierEjection implements Stage, CallListener {
     private final OutlierLimits limits;
     private final LongSupplier nanoTime;
 
-    private final Map<RegistrationId, Standing> standings = new ConcurrentHashMap<>(); // modified only under the lock
+    private final Map<RegistrationId, EjectionState> states = new ConcurrentHashMap<>(); // modified only under the lock
     private volatile List<Instance> ejected = List.of();
     private final AtomicLong epoch = new AtomicLong();
-    private volatile boolean someOut;
+    private volatile boolean anyEjected;
     private volatile long nextReturnNanos; // valid only while an instance is ejected
 
     /** Creates an outlier ejection stage with the given limits and monotonic nanosecond clock, such as {@code System::nanoTime}. */
@@ -66,13 +66,13 @@ public final class OutlierEjection implements Stage, CallListener {
 
     @Override
     public void succeeded(Instance instance) {
-        RegistrationId id = standings.isEmpty() ? null : RegistrationId.of(instance);
-        if (id == null || !standings.containsKey(id)) {
+        RegistrationId id = states.isEmpty() ? null : RegistrationId.of(instance);
+        if (id == null || !states.containsKey(id)) {
             return;
         }
         synchronized (this) {
-            Standing before = standings.remove(id);
-            if (before != null && before.isOut(nanoTime.getAsLong())) {
+            EjectionState before = states.remove(id);
+            if (before != null && before.isEjected(nanoTime.getAsLong())) {
                 epoch.incrementAndGet();
             }
         }
@@ -82,25 +82,25 @@ public final class OutlierEjection implements Stage, CallListener {
     public synchronized void failed(Instance instance) {
         long now = nanoTime.getAsLong();
         RegistrationId id = RegistrationId.of(instance);
-        Standing before = standings.getOrDefault(id, Standing.CLEAN);
-        Standing after = before.failed(now, limits);
-        standings.put(id, after);
-        if (after.isOut(now) && !before.isOut(now)) {
-            lookAgain(now);
+        EjectionState before = states.getOrDefault(id, EjectionState.CLEAN);
+        EjectionState after = before.afterFailure(now, limits);
+        states.put(id, after);
+        if (after.isEjected(now) && !before.isEjected(now)) {
+            advanceEpoch(now);
         }
     }
 
     @Override
     public synchronized Selection select(List<Instance> instances) {
         long now = nanoTime.getAsLong();
-        forgetOthers(instances, now);
+        prune(instances, now);
         Comparator<Instance> lastToReturn =
-                Comparator.comparingLong(instance -> now - standingOf(instance).untilNanos());
+                Comparator.comparingLong(instance -> now - stateOf(instance).untilNanos());
         List<Instance> out = instances.stream()
-                .filter(instance -> standingOf(instance).isOut(now))
+                .filter(instance -> stateOf(instance).isEjected(now))
                 .sorted(lastToReturn)
                 .toList();
-        ejected = out.subList(0, Math.min(out.size(), limits.most(instances.size())));
+        ejected = out.subList(0, Math.min(out.size(), limits.maxEjected(instances.size())));
         if (ejected.isEmpty()) {
             return new Selection(instances, NONE_EJECTED, out.size() + " of " + instances.size() + " failing");
         }
@@ -116,10 +116,10 @@ public final class OutlierEjection implements Stage, CallListener {
     /** Returns the current epoch, after advancing it if an ejection has ended. */
     @Override
     public long epoch() {
-        if (someoneReturns()) {
+        if (isEjectionEnding()) {
             synchronized (this) {
-                if (someoneReturns()) { // rechecked under the lock
-                    lookAgain(nanoTime.getAsLong());
+                if (isEjectionEnding()) { // rechecked under the lock
+                    advanceEpoch(nanoTime.getAsLong());
                 }
             }
         }
@@ -127,39 +127,38 @@ public final class OutlierEjection implements Stage, CallListener {
     }
 
     /** Returns the number of registrations that have a failure history. */
-    int remembered() {
-        return standings.size();
+    int trackedCount() {
+        return states.size();
     }
 
-    private boolean someoneReturns() {
-        return someOut && nanoTime.getAsLong() - nextReturnNanos >= 0;
+    private boolean isEjectionEnding() {
+        return anyEjected && nanoTime.getAsLong() - nextReturnNanos >= 0;
     }
 
     /** Advances the epoch because the set of ejected instances has changed, and computes when the next ejection ends. */
-    private void lookAgain(long nowNanos) {
+    private void advanceEpoch(long nowNanos) {
         long untilReturn = Long.MAX_VALUE;
-        for (Standing standing : standings.values()) {
-            if (standing.isOut(nowNanos)) {
-                untilReturn = Math.min(untilReturn, standing.untilNanos() - nowNanos);
+        for (EjectionState state : states.values()) {
+            if (state.isEjected(nowNanos)) {
+                untilReturn = Math.min(untilReturn, state.untilNanos() - nowNanos);
             }
         }
         nextReturnNanos = nowNanos + untilReturn;
-        someOut = untilReturn < Long.MAX_VALUE;
+        anyEjected = untilReturn < Long.MAX_VALUE;
         epoch.incrementAndGet();
     }
 
-    private void forgetOthers(List<Instance> instances, long nowNanos) {
-        if (standings.isEmpty()) {
+    private void prune(List<Instance> instances, long nowNanos) {
+        if (states.isEmpty()) {
             return;
         }
-        Set<RegistrationId> shown = instances.stream().map(RegistrationId::of).collect(Collectors.toSet());
-        standings
-                .entrySet()
+        Set<RegistrationId> present = instances.stream().map(RegistrationId::of).collect(Collectors.toSet());
+        states.entrySet()
                 .removeIf(entry ->
-                        !shown.contains(entry.getKey()) && !entry.getValue().isOut(nowNanos));
+                        !present.contains(entry.getKey()) && !entry.getValue().isEjected(nowNanos));
     }
 
-    private Standing standingOf(Instance instance) {
-        return standings.getOrDefault(RegistrationId.of(instance), Standing.CLEAN);
+    private EjectionState stateOf(Instance instance) {
+        return states.getOrDefault(RegistrationId.of(instance), EjectionState.CLEAN);
     }
 }

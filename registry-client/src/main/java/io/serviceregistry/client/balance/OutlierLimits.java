@@ -62,7 +62,7 @@ public record OutlierLimits(int consecutiveFailures, Duration base, Duration lon
     }
 
     /** Returns how many of the given number of instances may be ejected at once. */
-    int most(int instances) {
+    int maxEjected(int instances) {
         return Math.max(0, Math.min((int) (instances * maxShare), instances - 1));
     }
 }

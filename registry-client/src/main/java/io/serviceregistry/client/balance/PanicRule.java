@@ -62,10 +62,10 @@ public record PanicRule(double below) implements Stage {
 
     /** Returns true if the instance may be called in panic mode: it is healthy, or it is unhealthy but was not taken out on purpose. */
     public static boolean couldAnswer(Instance instance) {
-        return instance.healthy() || (isUnwell(instance) && !isMeantToBeLeftAlone(instance));
+        return instance.healthy() || (hasCallableStatus(instance) && !isExcludedOnPurpose(instance));
     }
 
-    private static boolean isUnwell(Instance instance) {
+    private static boolean hasCallableStatus(Instance instance) {
         return switch (instance.status()) {
             case UP, WARN, DOWN, LAPSED, UNRECOGNIZED -> true;
             case STARTING, DRAINING, OUT_OF_SERVICE -> false;
@@ -73,7 +73,7 @@ public record PanicRule(double below) implements Stage {
     }
 
     /** Checks the reported status and the override, because the effective status of an expired instance hides both. */
-    private static boolean isMeantToBeLeftAlone(Instance instance) {
+    private static boolean isExcludedOnPurpose(Instance instance) {
         ReportedStatus reported = instance.spec().status();
         return instance.override() != null
                 || reported == ReportedStatus.STARTING
@@ -86,7 +86,7 @@ public record PanicRule(double below) implements Stage {
     }
 
     private static Selection healthy(List<Instance> all, List<Instance> healthy, int callable) {
-        List<Instance> called = LivingFirst.of(healthy);
+        List<Instance> called = LiveLeasePreference.of(healthy);
         int last = healthy.size() - called.size();
         return new Selection(
                 called,

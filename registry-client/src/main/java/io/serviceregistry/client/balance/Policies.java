@@ -12,24 +12,24 @@ import java.util.random.RandomGenerator;
 public final class Policies {
 
     /** Delegates to the calling thread's random generator, to avoid contention. */
-    private static final RandomGenerator OF_THE_THREAD =
+    private static final RandomGenerator THREAD_LOCAL_RANDOM =
             () -> ThreadLocalRandom.current().nextLong();
 
     private Policies() {}
 
     /** Returns a round-robin policy that ignores weights. While the candidates are unchanged, each receives the same number of calls. */
     public static PickPolicy roundRobin() {
-        return roundRobin(OF_THE_THREAD);
+        return roundRobin(THREAD_LOCAL_RANDOM);
     }
 
     /** Returns a {@linkplain #roundRobin() round-robin policy} that draws its starting position from the given generator. */
     public static PickPolicy roundRobin(RandomGenerator random) {
-        return candidates -> new RoundRobin(candidates, random.nextInt(candidates.size()));
+        return candidates -> new RoundRobinPicker(candidates, random.nextInt(candidates.size()));
     }
 
     /** Returns a policy that picks a candidate uniformly at random, ignoring weights. */
     public static PickPolicy random() {
-        return random(OF_THE_THREAD);
+        return random(THREAD_LOCAL_RANDOM);
     }
 
     /** Returns a policy that picks a candidate uniformly at random with the given generator. */
@@ -39,12 +39,12 @@ public final class Policies {
 
     /** Returns a weighted round-robin policy, which spreads calls evenly and in proportion to the weights of the instances. */
     public static PickPolicy weighted() {
-        return weighted(OF_THE_THREAD);
+        return weighted(THREAD_LOCAL_RANDOM);
     }
 
     /** Returns a {@linkplain #weighted() weighted round-robin policy} that draws its starting position from the given generator. */
     public static PickPolicy weighted(RandomGenerator random) {
-        return candidates -> new WeightedRoundRobin(candidates, random);
+        return candidates -> new WeightedRoundRobinPicker(candidates, random);
     }
 
     /**
@@ -53,11 +53,11 @@ public final class Policies {
      * fast attracts more calls, so combine this policy with {@link OutlierEjection}.
      */
     public static PickPolicy leastOutstanding() {
-        return leastOutstanding(OF_THE_THREAD);
+        return leastOutstanding(THREAD_LOCAL_RANDOM);
     }
 
     /** Returns a {@linkplain #leastOutstanding() least-outstanding-calls policy} that samples with the given generator. */
     public static PickPolicy leastOutstanding(RandomGenerator random) {
-        return candidates -> new LeastOutstanding(candidates, random);
+        return candidates -> new LeastOutstandingPicker(candidates, random);
     }
 }

@@ -21,19 +21,19 @@ import org.slf4j.LoggerFactory;
  * The gRPC socket addresses of a list of instances, as far as their host names have been resolved.
  *
  * @param groups one address group per resolved instance, in the order of the instances
- * @param awaited whether the first DNS lookup of any host is still in progress
+ * @param lookupPending whether the first DNS lookup of any host is still in progress
  */
-record InstanceAddresses(List<EquivalentAddressGroup> groups, boolean awaited) {
+record InstanceAddresses(List<EquivalentAddressGroup> groups, boolean lookupPending) {
 
     private static final Logger log = LoggerFactory.getLogger(InstanceAddresses.class);
 
     /** Returns the addresses of the instances' endpoints with the given name, using cached DNS results. Never blocks. */
-    static InstanceAddresses of(List<Instance> instances, String endpointName, KnownHosts hosts) {
+    static InstanceAddresses of(List<Instance> instances, String endpointName, AsyncHostCache hosts) {
         Map<Instance, EndpointUri> endpoints = new LinkedHashMap<>();
         instances.forEach(
                 instance -> endpoint(instance, endpointName).ifPresent(found -> endpoints.put(instance, found)));
-        KnownHosts.Answer known =
-                hosts.of(endpoints.values().stream().map(EndpointUri::host).collect(Collectors.toSet()));
+        AsyncHostCache.Result known =
+                hosts.resolve(endpoints.values().stream().map(EndpointUri::host).collect(Collectors.toSet()));
         List<EquivalentAddressGroup> groups = new ArrayList<>();
         endpoints.forEach((instance, endpoint) -> {
             List<InetAddress> addresses = known.addresses().getOrDefault(endpoint.host(), List.of());
@@ -41,7 +41,7 @@ record InstanceAddresses(List<EquivalentAddressGroup> groups, boolean awaited) {
                 groups.add(new EquivalentAddressGroup(at(addresses, endpoint.port()), attributes(instance)));
             }
         });
-        return new InstanceAddresses(groups, known.awaited());
+        return new InstanceAddresses(groups, known.lookupPending());
     }
 
     private static Optional<EndpointUri> endpoint(Instance instance, String name) {

@@ -28,17 +28,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A gRPC name resolver that supplies one channel with the addresses of one service.
  *
- * <p>After any change, the addresses are recomputed from the service view and {@link KnownHosts}, serially on gRPC's offload executor. No
+ * <p>After any change, the addresses are recomputed from the service view and {@link AsyncHostCache}, serially on gRPC's offload executor. No
  * exception is thrown to gRPC, which would disable the channel permanently. Instead, a failure becomes the status of calls, and is retried
  * on the next refresh.
  */
 final class RegistryNameResolver extends NameResolver implements ViewListener {
 
     /** The delay before a failed DNS lookup is retried. The JVM caches failures for ten seconds (networkaddress.cache.negative.ttl). */
-    private static final long NEXT_LOOK_UP_SECONDS = 10;
+    private static final long LOOKUP_RETRY_SECONDS = 10;
 
     /** An address that can never be connected to: transports reject unresolved names, and no server listens on port 0. */
-    private static final EquivalentAddressGroup NOWHERE =
+    private static final EquivalentAddressGroup DUMMY_ADDRESS =
             new EquivalentAddressGroup(InetSocketAddress.createUnresolved("nowhere.invalid", 0));
 
     private final RegistryClient client;
@@ -48,10 +48,10 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     private final Executor offload;
     private final @Nullable ConfigOrError serviceConfig;
     private final ConfigOrError pickFirst;
-    private final KnownHosts hosts;
-    private final AtomicInteger wakes = new AtomicInteger();
-    private boolean toldAddresses; // accessed only by the serialized update task
-    private volatile boolean wasSilence; // the last instances expired; none was removed on purpose
+    private final AsyncHostCache hosts;
+    private final AtomicInteger pendingUpdates = new AtomicInteger();
+    private boolean hasPublished; // accessed only by the serialized update task
+    private volatile boolean lastRemovalWasExpiry; // the last instances expired; none was removed on purpose
     private volatile @Nullable ServiceView view;
     private volatile @Nullable Listener2 listener;
 
@@ -60,7 +60,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
             RegistryTarget target,
             ResolverOptions options,
             Args args,
-            KnownHosts.LookUp lookUp) {
+            AsyncHostCache.DnsLookup lookUp) {
         this.client = client;
         this.target = target;
         this.options = options;
@@ -69,11 +69,11 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         this.offload = given == null ? ForkJoinPool.commonPool() : given;
         this.serviceConfig = options.policy().isEmpty() ? null : balancing(options.policy(), args);
         this.pickFirst = balancing("pick_first", args);
-        this.hosts = new KnownHosts(
+        this.hosts = new AsyncHostCache(
                 lookUp,
                 offload,
-                CompletableFuture.delayedExecutor(NEXT_LOOK_UP_SECONDS, TimeUnit.SECONDS, Runnable::run),
-                this::wake);
+                CompletableFuture.delayedExecutor(LOOKUP_RETRY_SECONDS, TimeUnit.SECONDS, Runnable::run),
+                this::scheduleUpdate);
     }
 
     private static ConfigOrError balancing(String policy, Args args) {
@@ -101,7 +101,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
             return;
         }
         hosts.refresh();
-        wake();
+        scheduleUpdate();
     }
 
     private void open(Listener2 channel) {
@@ -129,19 +129,19 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         if (!change.events().isEmpty()) {
             // The registry never reports the removal of instances that a view only retains (source KEPT), so treat it
             // as an expiry.
-            wasSilence = change.previous().source() == ServiceSnapshot.Source.KEPT
+            lastRemovalWasExpiry = change.previous().source() == ServiceSnapshot.Source.KEPT
                     || change.events().stream().allMatch(event -> event.reason() == ChangeReason.EXPIRED);
         }
-        wake();
+        scheduleUpdate();
     }
 
     @Override
     public void stateChanged(WatchState previous, WatchState current) {
-        wake();
+        scheduleUpdate();
     }
 
-    private void wake() {
-        if (wakes.getAndIncrement() == 0) {
+    private void scheduleUpdate() {
+        if (pendingUpdates.getAndIncrement() == 0) {
             try {
                 offload.execute(this::run);
             } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
@@ -153,45 +153,45 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     private void run() {
         int seen;
         do {
-            seen = wakes.get();
-            tell();
-        } while (!wakes.compareAndSet(seen, 0));
+            seen = pendingUpdates.get();
+            publish();
+        } while (!pendingUpdates.compareAndSet(seen, 0));
     }
 
-    private void tell() {
+    private void publish() {
         ServiceView open = view;
         Listener2 channel = listener;
         if (open == null || channel == null) {
             return;
         }
         try {
-            tell(channel, open.current(), open.state());
+            publish(channel, open.current(), open.state());
         } catch (RuntimeException | Error e) { // the health stage may be application code
             channel.onResult(result(failure(e), null));
         }
     }
 
-    private void tell(Listener2 channel, ServiceSnapshot known, WatchState state) {
+    private void publish(Listener2 channel, ServiceSnapshot known, WatchState state) {
         List<Instance> callable = callable(known);
         InstanceAddresses addresses = InstanceAddresses.of(callable, options.endpoint(), hosts);
         if (!addresses.groups().isEmpty()) {
-            toldAddresses = true;
+            hasPublished = true;
             channel.onResult(result(StatusOr.fromValue(addresses.groups()), serviceConfig));
             return;
         }
         boolean isUndecided =
-                known.source() == ServiceSnapshot.Source.NONE ? isFirstAnswerDue(state) : addresses.awaited();
-        if (isUndecided && !toldAddresses) {
+                known.source() == ServiceSnapshot.Source.NONE ? isFirstAttempt(state) : addresses.lookupPending();
+        if (isUndecided && !hasPublished) {
             return; // calls wait for the first result
         }
-        if (toldAddresses && known.all().isEmpty() && wasSilence) {
+        if (hasPublished && known.all().isEmpty() && lastRemovalWasExpiry) {
             return; // keep the expired instances: they may be partitioned only from the registry
         }
-        if (toldAddresses) {
-            toldAddresses = false;
+        if (hasPublished) {
+            hasPublished = false;
             channelContext.execute(() -> dropConnections(channel));
         }
-        Status none = Status.UNAVAILABLE.withDescription(why(known, state, addresses.awaited()));
+        Status none = Status.UNAVAILABLE.withDescription(describeFailure(known, state, addresses.lookupPending()));
         channel.onResult(result(StatusOr.fromStatus(none), serviceConfig));
     }
 
@@ -204,7 +204,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
      * of a connection.
      */
     private void dropConnections(Listener2 channel) {
-        channel.onResult2(result(StatusOr.fromValue(List.of(NOWHERE)), serviceConfig));
+        channel.onResult2(result(StatusOr.fromValue(List.of(DUMMY_ADDRESS)), serviceConfig));
         channel.onResult2(result(StatusOr.fromValue(List.of()), pickFirst));
         channel.onResult2(result(StatusOr.fromValue(List.of()), serviceConfig));
     }
@@ -229,7 +229,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         return options.zone().select(callable.instances()).instances();
     }
 
-    private static boolean isFirstAnswerDue(WatchState state) {
+    private static boolean isFirstAttempt(WatchState state) {
         return state instanceof WatchState.Connecting connecting && connecting.cause() == null;
     }
 
@@ -237,7 +237,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         return target.namespace() + '/' + target.service();
     }
 
-    private String why(ServiceSnapshot known, WatchState state, boolean awaited) {
+    private String describeFailure(ServiceSnapshot known, WatchState state, boolean awaited) {
         if (state instanceof WatchState.Rejected rejected) {
             return "the registry rejected the query for " + name() + ": "
                     + rejected.cause().getMessage();

@@ -3,7 +3,7 @@ package io.serviceregistry.client.grpc;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.internal.channel.RememberedHosts;
+import io.serviceregistry.client.internal.channel.LastKnownHostResolver;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Objects;
@@ -35,7 +35,7 @@ public final class RegistryNameResolverProvider extends NameResolverProvider {
     private final RegistryClient client;
     private final ResolverOptions options;
     /** The last resolved addresses of each host. Shared by all channels, because a channel gets a new resolver after being idle. */
-    private final RememberedHosts hosts = new RememberedHosts(InetAddress::getAllByName);
+    private final LastKnownHostResolver hosts = new LastKnownHostResolver(InetAddress::getAllByName);
 
     private RegistryNameResolverProvider(RegistryClient client, ResolverOptions options) {
         this.client = client;

@@ -11,31 +11,31 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
-import io.serviceregistry.client.internal.backup.BackupFetch;
+import io.serviceregistry.client.internal.backup.BackupDownloader;
 import io.serviceregistry.client.internal.call.Backoff;
-import io.serviceregistry.client.internal.call.Caller;
+import io.serviceregistry.client.internal.call.CallExecutor;
 import io.serviceregistry.client.internal.call.DaemonScheduler;
-import io.serviceregistry.client.internal.call.News;
+import io.serviceregistry.client.internal.call.ListenerNotifier;
 import io.serviceregistry.client.internal.call.NodeSelector;
-import io.serviceregistry.client.internal.call.RegistryCalls;
-import io.serviceregistry.client.internal.call.RegistryTime;
-import io.serviceregistry.client.internal.call.RequestIds;
+import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.call.RegistryTimeTracker;
+import io.serviceregistry.client.internal.call.RequestIdAllocator;
 import io.serviceregistry.client.internal.channel.BearerToken;
 import io.serviceregistry.client.internal.channel.GrpcMemberSource;
 import io.serviceregistry.client.internal.channel.GrpcRenewalStreams;
 import io.serviceregistry.client.internal.channel.GrpcWatchStreams;
-import io.serviceregistry.client.internal.channel.NodeChannels;
-import io.serviceregistry.client.internal.lease.KeptRegistration;
-import io.serviceregistry.client.internal.lease.LeaseCounts;
-import io.serviceregistry.client.internal.lease.LeaseKeeper;
+import io.serviceregistry.client.internal.channel.NodeChannelPool;
+import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
+import io.serviceregistry.client.internal.lease.LeaseCounters;
+import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
-import io.serviceregistry.client.internal.model.RequestMapper;
-import io.serviceregistry.client.internal.tls.TlsContexts;
-import io.serviceregistry.client.internal.view.KeptView;
-import io.serviceregistry.client.internal.watch.CountedWatchStreams;
-import io.serviceregistry.client.internal.watch.KeptWatch;
+import io.serviceregistry.client.internal.model.ClientRequestMapper;
+import io.serviceregistry.client.internal.tls.ClientTlsContexts;
+import io.serviceregistry.client.internal.view.LiveServiceView;
+import io.serviceregistry.client.internal.watch.CountingWatchStreams;
+import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import io.serviceregistry.client.internal.watch.SharedWatchStreams;
-import io.serviceregistry.client.internal.watch.WatchNews;
+import io.serviceregistry.client.internal.watch.WatchListenerAdapter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,60 +71,62 @@ public final class ClientRuntime implements AutoCloseable {
             new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5));
 
     private final ClientConfig config;
-    private final RequestIds requestIds = new RequestIds(UUID.randomUUID().toString());
+    private final RequestIdAllocator requestIds =
+            new RequestIdAllocator(UUID.randomUUID().toString());
     private final ExecutorService callbacks;
     private final ExecutorService listeners;
-    private final News news;
+    private final ListenerNotifier notifier;
     private final DaemonScheduler scheduler;
-    private final DaemonScheduler rootsReader;
-    private final NodeChannels channels;
+    private final DaemonScheduler tlsReloader;
+    private final NodeChannelPool channels;
     private final NodeSelector selector;
-    private final Caller caller;
-    private final RegistryCalls calls;
-    private final KeptRegistration.Environment registrationEnvironment;
+    private final CallExecutor caller;
+    private final RegistryRpcs calls;
+    private final AutoRenewedRegistration.Environment registrationEnvironment;
     private final DaemonScheduler watcher;
-    private final CountedWatchStreams watchStreams;
-    private final KeptWatch.Environment watchEnvironment;
-    private final Set<KeptWatch> watches = ConcurrentHashMap.newKeySet();
-    private final KeptView.Environment viewEnvironment;
-    private final Set<KeptView> views = ConcurrentHashMap.newKeySet();
-    private final Set<KeptRegistration> registrations = ConcurrentHashMap.newKeySet();
-    private final OrderlyEnd orderlyEnd;
+    private final CountingWatchStreams watchStreams;
+    private final ReconnectingWatch.Environment watchEnvironment;
+    private final Set<ReconnectingWatch> watches = ConcurrentHashMap.newKeySet();
+    private final LiveServiceView.Environment viewEnvironment;
+    private final Set<LiveServiceView> views = ConcurrentHashMap.newKeySet();
+    private final Set<AutoRenewedRegistration> registrations = ConcurrentHashMap.newKeySet();
+    private final DeregisterOnExitHook exitHook;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     public ClientRuntime(ClientConfig config, @Nullable BearerToken token) {
         this.config = config;
         // Read the TLS files first, so that a failure leaks no thread.
-        TlsContexts tls = config.tls() == null ? null : new TlsContexts(config.tls());
+        ClientTlsContexts tls = config.tls() == null ? null : new ClientTlsContexts(config.tls());
         // ThreadLocalRandom must not be shared between threads, so look it up on each use.
         RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
         callbacks = Executors.newCachedThreadPool(daemons(config.name() + "-callback-"));
         listeners = Executors.newSingleThreadExecutor(daemons(config.name() + "-listener-"));
-        news = new News(listeners, callbacks);
+        notifier = new ListenerNotifier(listeners, callbacks);
         scheduler = new DaemonScheduler(config.name() + "-keeper");
-        channels = new NodeChannels(config.addresses(), callbacks, tls, token);
+        channels = new NodeChannelPool(config.addresses(), callbacks, tls, token);
         selector = new NodeSelector(config.addresses(), new Random());
-        RegistryTime registryTime = new RegistryTime();
-        caller = new Caller(channels, selector, scheduler, callbacks, new Backoff(CALL_BACKOFF, random), registryTime);
-        calls = new RegistryCalls(caller, requestIds, config.callDeadline(), config.attemptTimeout());
+        RegistryTimeTracker registryTime = new RegistryTimeTracker();
+        caller = new CallExecutor(
+                channels, selector, scheduler, callbacks, new Backoff(CALL_BACKOFF, random), registryTime);
+        calls = new RegistryRpcs(caller, requestIds, config.callDeadline(), config.attemptTimeout());
         GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (node, header) -> {
-            selector.learn(node, header);
-            selector.settle(node);
+            selector.observeHeader(node, header);
+            selector.prefer(node);
             registryTime.observe(header, true, scheduler.nowNanos());
         });
-        LeaseKeeper keeper = new LeaseKeeper(scheduler, streams, selector::ring, random);
-        streams.deliverTo(keeper);
-        registrationEnvironment = new KeptRegistration.Environment(
-                scheduler, calls, keeper, new Backoff(REGISTRATION_BACKOFF, random), InstantSource.system(), news);
-        orderlyEnd = new OrderlyEnd(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
+        LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, selector::ring, random);
+        streams.deliverTo(renewer);
+        registrationEnvironment = new AutoRenewedRegistration.Environment(
+                scheduler, calls, renewer, new Backoff(REGISTRATION_BACKOFF, random), InstantSource.system(), notifier);
+        exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
         if (config.learnMembers()) {
-            selector.tell(new MemberDiscovery(
+            selector.setListener(new MemberDiscovery(
                     config.addresses(), selector, new GrpcMemberSource(calls, channels, callbacks), scheduler, random));
         }
         // Watches get their own thread, so that a large snapshot does not delay lease renewals.
         watcher = new DaemonScheduler(config.name() + "-watcher");
-        watchStreams = new CountedWatchStreams(new SharedWatchStreams(new GrpcWatchStreams(channels, watcher)));
-        watchEnvironment = new KeptWatch.Environment(
+        watchStreams = new CountingWatchStreams(new SharedWatchStreams(new GrpcWatchStreams(channels, watcher)));
+        watchEnvironment = new ReconnectingWatch.Environment(
                 watcher,
                 watchStreams,
                 selector,
@@ -132,17 +134,17 @@ public final class ClientRuntime implements AutoCloseable {
                 InstantSource.system(),
                 watches::remove,
                 channels::credentialChanges);
-        viewEnvironment = new KeptView.Environment(watcher, watchEnvironment, news, InstantSource.system());
+        viewEnvironment = new LiveServiceView.Environment(watcher, watchEnvironment, notifier, InstantSource.system());
         // TLS reloads get their own thread too, in case the disk hangs. It starts with its first task.
-        rootsReader = new DaemonScheduler(config.name() + "-roots");
+        tlsReloader = new DaemonScheduler(config.name() + "-roots");
         if (tls != null && tls.mayChange()) {
-            keepReloading(tls);
+            scheduleTlsReload(tls);
         }
     }
 
-    private void keepReloading(TlsContexts tls) {
-        rootsReader.schedule(TlsContexts.RELOAD_INTERVAL.toNanos(), () -> {
-            keepReloading(tls);
+    private void scheduleTlsReload(ClientTlsContexts tls) {
+        tlsReloader.schedule(ClientTlsContexts.RELOAD_INTERVAL.toNanos(), () -> {
+            scheduleTlsReload(tls);
             if (tls.reload()) {
                 channels.certificateChanged();
             }
@@ -150,7 +152,7 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     /** Returns the client for unary RPCs. */
-    public RegistryCalls calls() {
+    public RegistryRpcs calls() {
         return calls;
     }
 
@@ -170,23 +172,23 @@ public final class ClientRuntime implements AutoCloseable {
 
     /** Returns the client's cumulative counters and its open registrations, watches and views. */
     public ClientStats stats() {
-        LeaseCounts leases = registrationEnvironment.keeper().counts();
+        LeaseCounters leases = registrationEnvironment.renewer().counts();
         return new ClientStats(
                 caller.counts().snapshot(),
                 leases.leases(),
-                Census.registrations(registrations, leases),
-                Census.watches(watches),
-                Census.views(views),
+                OpenResourceCounts.registrations(registrations, leases),
+                OpenResourceCounts.watches(watches),
+                OpenResourceCounts.views(views),
                 watchStreams.counts());
     }
 
     /** Adds an observer that is notified of every completed call. */
-    public void observe(CallObserver observer) {
-        caller.observe(observer);
+    public void addObserver(CallObserver observer) {
+        caller.addObserver(observer);
     }
 
-    public void forget(CallObserver observer) {
-        caller.forget(observer);
+    public void removeObserver(CallObserver observer) {
+        caller.removeObserver(observer);
     }
 
     /** Throws IllegalStateException if the client is closed. */
@@ -197,37 +199,38 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     /** Registers an instance in the background and keeps renewing its lease. */
-    public KeptRegistration keep(InstanceSpec spec, RegistrationOptions options) {
+    public AutoRenewedRegistration keepRegistered(InstanceSpec spec, RegistrationOptions options) {
         requireOpen();
-        KeptRegistration registration = new KeptRegistration(spec, options, registrationEnvironment);
+        AutoRenewedRegistration registration = new AutoRenewedRegistration(spec, options, registrationEnvironment);
         registrations.add(registration);
-        CompletableFuture<?> unused = registration.ended().thenRun(() -> registrations.remove(registration));
+        CompletableFuture<?> unused = registration.terminated().thenRun(() -> registrations.remove(registration));
         if (options.deregisterOnExit()) {
-            orderlyEnd.expect();
+            exitHook.install();
         }
         registration.start();
         return registration;
     }
 
     /** Starts a watch. */
-    public KeptWatch watch(WatchQuery query, WatchListener listener) {
+    public ReconnectingWatch watch(WatchQuery query, WatchListener listener) {
         requireOpen();
-        KeptWatch watch = new KeptWatch(query, new WatchNews(listener, news), watchEnvironment);
+        ReconnectingWatch watch =
+                new ReconnectingWatch(query, new WatchListenerAdapter(listener, notifier), watchEnvironment);
         watches.add(watch);
         watch.start();
         return watch;
     }
 
     /** Starts a live view of a service. */
-    public KeptView view(ViewQuery query) {
+    public LiveServiceView view(ViewQuery query) {
         requireOpen();
-        KeptView view = new KeptView(query, viewEnvironment);
+        LiveServiceView view = new LiveServiceView(query, viewEnvironment);
         views.add(view);
         return view.start();
     }
 
     /** Closes a view. The future completes once the view is closed and its cache file, if any, is written. */
-    public CompletableFuture<Void> end(KeptView view) {
+    public CompletableFuture<Void> closeView(LiveServiceView view) {
         views.remove(view);
         return view.close();
     }
@@ -235,7 +238,8 @@ public final class ClientRuntime implements AutoCloseable {
     /** Downloads a backup to a file. Blocks. */
     public BackupSummary backup(Path file, ReadOptions read, BackupProgress progress) throws IOException {
         requireOpen();
-        return new BackupFetch(channels, selector, scheduler::nowNanos).into(file, RequestMapper.read(read), progress);
+        return new BackupDownloader(channels, selector, scheduler::nowNanos)
+                .downloadTo(file, ClientRequestMapper.read(read), progress);
     }
 
     /** Returns the executor that completes the futures given to the application. */
@@ -254,14 +258,16 @@ public final class ClientRuntime implements AutoCloseable {
                 .toArray(CompletableFuture<?>[]::new);
         await(CompletableFuture.allOf(ends), config.closeTimeout().plusSeconds(1));
         await(
-                CompletableFuture.allOf(views.stream().map(KeptView::close).toArray(CompletableFuture<?>[]::new)),
+                CompletableFuture.allOf(
+                        views.stream().map(LiveServiceView::close).toArray(CompletableFuture<?>[]::new)),
                 Duration.ofSeconds(1));
         await(
-                CompletableFuture.allOf(watches.stream().map(KeptWatch::close).toArray(CompletableFuture<?>[]::new)),
+                CompletableFuture.allOf(
+                        watches.stream().map(ReconnectingWatch::close).toArray(CompletableFuture<?>[]::new)),
                 Duration.ofSeconds(1));
-        orderlyEnd.forget();
+        exitHook.uninstall();
         caller.close();
-        rootsReader.close();
+        tlsReloader.close();
         watcher.close();
         scheduler.close();
         channels.close();

@@ -35,14 +35,14 @@ final class BoundMeters<T> {
     }
 
     /** Registers a function counter. Micrometer references the measured object only weakly here, but every object also has a gauge. */
-    void counter(Metric metric, Tags more, ToDoubleFunction<T> count) {
+    void counter(ClientMetric metric, Tags more, ToDoubleFunction<T> count) {
         meters.add(FunctionCounter.builder(metric.meter(), subject, count)
                 .description(metric.description())
                 .tags(tags.and(more))
                 .register(registry));
     }
 
-    void gauge(Metric metric, Tags more, ToDoubleFunction<T> value) {
+    void gauge(ClientMetric metric, Tags more, ToDoubleFunction<T> value) {
         meters.add(Gauge.builder(metric.meter(), subject, value)
                 .description(metric.description())
                 .tags(tags.and(more))
@@ -51,7 +51,7 @@ final class BoundMeters<T> {
     }
 
     /** Registers an age gauge in the meter registry's base time unit. Its value is NaN while the age is unknown. */
-    void age(Metric metric, Function<T, @Nullable Duration> age) {
+    void age(ClientMetric metric, Function<T, @Nullable Duration> age) {
         meters.add(TimeGauge.builder(metric.meter(), subject, TimeUnit.NANOSECONDS, of -> {
                     Duration known = age.apply(of);
                     return known == null ? Double.NaN : known.toNanos();
@@ -62,7 +62,7 @@ final class BoundMeters<T> {
                 .register(registry));
     }
 
-    Timer timer(Metric metric, Tags more) {
+    Timer timer(ClientMetric metric, Tags more) {
         Timer timer = Timer.builder(metric.meter())
                 .description(metric.description())
                 .tags(tags.and(more))

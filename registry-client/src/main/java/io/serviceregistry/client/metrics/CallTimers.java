@@ -19,28 +19,28 @@ import org.jspecify.annotations.Nullable;
 final class CallTimers implements CallObserver {
 
     private final BoundMeters<RegistryClient> meters;
-    private final Map<String, OfMethod> methods = new ConcurrentHashMap<>();
+    private final Map<String, MethodTimers> methods = new ConcurrentHashMap<>();
 
-    private record OfMethod(Timer ok, Timer notApplied, Timer indeterminate) {}
+    private record MethodTimers(Timer ok, Timer notApplied, Timer indeterminate) {}
 
     CallTimers(BoundMeters<RegistryClient> meters) {
         this.meters = meters;
     }
 
     /** Registers the timers of an API method before its first call. */
-    void expect(String method) {
+    void preregister(String method) {
         var unused = of(method);
     }
 
-    private OfMethod of(String method) {
+    private MethodTimers of(String method) {
         return methods.computeIfAbsent(
                 method,
-                name -> new OfMethod(timer(name, "ok"), timer(name, "not_applied"), timer(name, "indeterminate")));
+                name -> new MethodTimers(timer(name, "ok"), timer(name, "not_applied"), timer(name, "indeterminate")));
     }
 
     @Override
     public void ended(String method, @Nullable RegistryException failure, Duration took) {
-        OfMethod timers = of(method);
+        MethodTimers timers = of(method);
         if (failure == null) {
             timers.ok.record(took);
             return;
@@ -52,6 +52,6 @@ final class CallTimers implements CallObserver {
     }
 
     private Timer timer(String method, String outcome) {
-        return meters.timer(Metric.CALLS, Tags.of("method", method, "outcome", outcome));
+        return meters.timer(ClientMetric.CALLS, Tags.of("method", method, "outcome", outcome));
     }
 }

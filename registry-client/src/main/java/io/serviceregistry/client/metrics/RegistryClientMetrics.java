@@ -56,7 +56,7 @@ public final class RegistryClientMetrics implements MeterBinder, AutoCloseable {
         stats.bindAll();
         for (String method : client.stats().calls().keySet()) {
             stats.bindMethod(method);
-            timers.expect(method);
+            timers.preregister(method);
         }
         client.addCallObserver(timers);
         bound.put(registry, new Bound(meters, timers));

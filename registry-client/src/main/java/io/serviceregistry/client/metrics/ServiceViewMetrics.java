@@ -40,13 +40,13 @@ public final class ServiceViewMetrics implements MeterBinder, AutoCloseable {
             return;
         }
         BoundMeters<ServiceView> meters = new BoundMeters<>(registry, view, tags);
-        meters.age(Metric.VIEW_AGE, of -> of.age().orElse(null));
-        meters.gauge(Metric.VIEW_FOLLOWING, Tags.empty(), of -> of.isConnected() ? 1 : 0);
+        meters.age(ClientMetric.VIEW_AGE, of -> of.age().orElse(null));
+        meters.gauge(ClientMetric.VIEW_FOLLOWING, Tags.empty(), of -> of.isConnected() ? 1 : 0);
         meters.gauge(
-                Metric.VIEW_INSTANCES,
+                ClientMetric.VIEW_INSTANCES,
                 Tags.of("healthy", "true"),
                 of -> of.current().healthy().size());
-        meters.gauge(Metric.VIEW_INSTANCES, Tags.of("healthy", "false"), of -> unhealthy(of.current()));
+        meters.gauge(ClientMetric.VIEW_INSTANCES, Tags.of("healthy", "false"), of -> unhealthy(of.current()));
         bound.put(registry, meters);
     }
 

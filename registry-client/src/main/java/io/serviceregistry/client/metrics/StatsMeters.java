@@ -23,52 +23,53 @@ final class StatsMeters {
     }
 
     void bindAll() {
-        Part<Leases> leases = new Part<>(ClientStats::leases);
-        leases.now(Metric.LEASES, Tags.empty(), Leases::kept);
-        leases.count(Metric.RENEWALS_SENT, Tags.empty(), Leases::sent);
-        leases.count(Metric.RENEWALS, outcome("renewed"), Leases::renewed);
-        leases.count(Metric.RENEWALS, outcome("recovered"), Leases::recovered);
-        leases.count(Metric.RENEWALS, outcome("replaced"), Leases::replaced);
-        leases.count(Metric.RENEWALS, outcome("unknown"), Leases::unknown);
-        leases.count(Metric.RENEWALS, outcome("refused"), Leases::refused);
-        leases.count(Metric.RENEWALS, outcome("unanswered"), Leases::unanswered);
+        StatsSection<Leases> leases = new StatsSection<>(ClientStats::leases);
+        leases.gauge(ClientMetric.LEASES, Tags.empty(), Leases::kept);
+        leases.counter(ClientMetric.RENEWALS_SENT, Tags.empty(), Leases::sent);
+        leases.counter(ClientMetric.RENEWALS, outcome("renewed"), Leases::renewed);
+        leases.counter(ClientMetric.RENEWALS, outcome("recovered"), Leases::recovered);
+        leases.counter(ClientMetric.RENEWALS, outcome("replaced"), Leases::replaced);
+        leases.counter(ClientMetric.RENEWALS, outcome("unknown"), Leases::unknown);
+        leases.counter(ClientMetric.RENEWALS, outcome("refused"), Leases::refused);
+        leases.counter(ClientMetric.RENEWALS, outcome("unanswered"), Leases::unanswered);
 
-        Part<Registrations> registrations = new Part<>(ClientStats::registrations);
-        registrations.now(Metric.REGISTRATIONS, state("registering"), Registrations::registering);
-        registrations.now(Metric.REGISTRATIONS, state("registered"), Registrations::registered);
-        registrations.now(Metric.REGISTRATIONS, state("unreachable"), Registrations::unreachable);
-        registrations.count(Metric.REGISTRATIONS_ENDED, state("fenced"), Registrations::fenced);
-        registrations.count(Metric.REGISTRATIONS_ENDED, state("rejected"), Registrations::rejected);
-        registrations.count(Metric.REGISTRATIONS_ENDED, state("closed"), Registrations::closed);
-        registrations.count(Metric.LEASES_LOST, Tags.empty(), Registrations::lost);
-        registrations.count(Metric.RE_REGISTRATIONS, Tags.empty(), Registrations::reRegistered);
+        StatsSection<Registrations> registrations = new StatsSection<>(ClientStats::registrations);
+        registrations.gauge(ClientMetric.REGISTRATIONS, state("registering"), Registrations::registering);
+        registrations.gauge(ClientMetric.REGISTRATIONS, state("registered"), Registrations::registered);
+        registrations.gauge(ClientMetric.REGISTRATIONS, state("unreachable"), Registrations::unreachable);
+        registrations.counter(ClientMetric.REGISTRATIONS_ENDED, state("fenced"), Registrations::fenced);
+        registrations.counter(ClientMetric.REGISTRATIONS_ENDED, state("rejected"), Registrations::rejected);
+        registrations.counter(ClientMetric.REGISTRATIONS_ENDED, state("closed"), Registrations::closed);
+        registrations.counter(ClientMetric.LEASES_LOST, Tags.empty(), Registrations::lost);
+        registrations.counter(ClientMetric.RE_REGISTRATIONS, Tags.empty(), Registrations::reRegistered);
 
-        Part<Watches> watches = new Part<>(ClientStats::watches);
-        watches.now(Metric.WATCHES, state("connecting"), Watches::connecting);
-        watches.now(Metric.WATCHES, state("following"), Watches::following);
+        StatsSection<Watches> watches = new StatsSection<>(ClientStats::watches);
+        watches.gauge(ClientMetric.WATCHES, state("connecting"), Watches::connecting);
+        watches.gauge(ClientMetric.WATCHES, state("following"), Watches::following);
 
-        Part<Views> views = new Part<>(ClientStats::views);
-        views.now(Metric.VIEWS, state("connecting"), Views::connecting);
-        views.now(Metric.VIEWS, state("following"), Views::following);
-        views.now(Metric.VIEWS, state("rejected"), Views::rejected);
-        views.now(Metric.VIEW_SOURCES, source("none"), Views::none);
-        views.now(Metric.VIEW_SOURCES, source("registry"), Views::registry);
-        views.now(Metric.VIEW_SOURCES, source("kept"), Views::kept);
-        views.now(Metric.VIEW_SOURCES, source("cache"), Views::cache);
-        views.now(Metric.VIEW_SOURCES, source("fallback"), Views::fallback);
-        meters.age(Metric.VIEWS_OLDEST_AGE, client -> client.stats().views().oldestAge());
+        StatsSection<Views> views = new StatsSection<>(ClientStats::views);
+        views.gauge(ClientMetric.VIEWS, state("connecting"), Views::connecting);
+        views.gauge(ClientMetric.VIEWS, state("following"), Views::following);
+        views.gauge(ClientMetric.VIEWS, state("rejected"), Views::rejected);
+        views.gauge(ClientMetric.VIEW_SOURCES, source("none"), Views::none);
+        views.gauge(ClientMetric.VIEW_SOURCES, source("registry"), Views::registry);
+        views.gauge(ClientMetric.VIEW_SOURCES, source("kept"), Views::kept);
+        views.gauge(ClientMetric.VIEW_SOURCES, source("cache"), Views::cache);
+        views.gauge(ClientMetric.VIEW_SOURCES, source("fallback"), Views::fallback);
+        meters.age(
+                ClientMetric.VIEWS_OLDEST_AGE, client -> client.stats().views().oldestAge());
 
-        Part<Streams> streams = new Part<>(ClientStats::streams);
-        streams.count(Metric.STREAMS, Tags.empty(), Streams::opened);
-        streams.count(Metric.RECONNECTS, Tags.empty(), Streams::reconnects);
-        streams.count(Metric.RESYNCS, Tags.empty(), Streams::resyncs);
+        StatsSection<Streams> streams = new StatsSection<>(ClientStats::streams);
+        streams.counter(ClientMetric.STREAMS, Tags.empty(), Streams::opened);
+        streams.counter(ClientMetric.RECONNECTS, Tags.empty(), Streams::reconnects);
+        streams.counter(ClientMetric.RESYNCS, Tags.empty(), Streams::resyncs);
     }
 
     void bindMethod(String method) {
-        Part<Calls> calls =
-                new Part<>(stats -> Objects.requireNonNull(stats.calls().get(method), method));
-        calls.count(Metric.ATTEMPTS, Tags.of("method", method), Calls::attempts);
-        calls.count(Metric.RETRIES, Tags.of("method", method), Calls::retries);
+        StatsSection<Calls> calls =
+                new StatsSection<>(stats -> Objects.requireNonNull(stats.calls().get(method), method));
+        calls.counter(ClientMetric.ATTEMPTS, Tags.of("method", method), Calls::attempts);
+        calls.counter(ClientMetric.RETRIES, Tags.of("method", method), Calls::retries);
     }
 
     private static Tags outcome(String outcome) {
@@ -83,20 +84,20 @@ final class StatsMeters {
         return Tags.of("source", source);
     }
 
-    private final class Part<P> {
+    private final class StatsSection<P> {
         private final Function<ClientStats, P> part;
 
-        Part(Function<ClientStats, P> part) {
+        StatsSection(Function<ClientStats, P> part) {
             this.part = part;
         }
 
         /** Registers a counter for a cumulative statistic. */
-        void count(Metric metric, Tags tags, ToLongFunction<P> number) {
+        void counter(ClientMetric metric, Tags tags, ToLongFunction<P> number) {
             meters.counter(metric, tags, client -> number.applyAsLong(part.apply(client.stats())));
         }
 
         /** Registers a gauge for a current value. */
-        void now(Metric metric, Tags tags, ToLongFunction<P> number) {
+        void gauge(ClientMetric metric, Tags tags, ToLongFunction<P> number) {
             meters.gauge(metric, tags, client -> number.applyAsLong(part.apply(client.stats())));
         }
     }

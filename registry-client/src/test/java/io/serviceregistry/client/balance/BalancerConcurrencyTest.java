@@ -1,12 +1,12 @@
 package io.serviceregistry.client.balance;
 
-import static io.serviceregistry.client.testkit.Instances.snapshot;
-import static io.serviceregistry.client.testkit.Instances.up;
+import static io.serviceregistry.client.testkit.TestInstances.snapshot;
+import static io.serviceregistry.client.testkit.TestInstances.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.ServiceSnapshot;
-import io.serviceregistry.client.testkit.Seeds;
+import io.serviceregistry.client.testkit.ClientTestSeeds;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -32,9 +32,9 @@ class BalancerConcurrencyTest {
             .build();
 
     @Test
-    void whateverEndsHoweverNothingStaysInFlight() throws Exception {
-        Picks.inThreads(THREADS, thread -> {
-            SplittableRandom random = new SplittableRandom(Seeds.seed() + thread);
+    void concurrentCallsLeaveNothingInFlight() throws Exception {
+        PickerFixtures.inThreads(THREADS, thread -> {
+            SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed() + thread);
             for (int call = 0; call < CALLS; call++) {
                 nowNanos.addAndGet(1_000_000); // so that ejections keep starting and ending
                 end(random, balancer.choose());
@@ -46,9 +46,9 @@ class BalancerConcurrencyTest {
     }
 
     @Test
-    void whileSnapshotsChangeCallsGoToThoseOfTheTime() throws Exception {
-        Picks.inThreads(THREADS, thread -> {
-            SplittableRandom random = new SplittableRandom(Seeds.seed() + thread);
+    void usesTheLatestSnapshotAfterConcurrentChanges() throws Exception {
+        PickerFixtures.inThreads(THREADS, thread -> {
+            SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed() + thread);
             for (int call = 0; call < CALLS; call++) {
                 if (call % 50 == thread) {
                     int from = random.nextInt(5);
@@ -61,19 +61,19 @@ class BalancerConcurrencyTest {
         current.set(snapshot(ten.subList(3, 5)));
         assertThat(IntStream.range(0, 100).mapToObj(i -> balancer.choose().instance()))
                 .isSubsetOf(ten.subList(3, 5));
-        assertThat(balancer.counted()).isLessThanOrEqualTo(10);
+        assertThat(balancer.trackedCount()).isLessThanOrEqualTo(10);
     }
 
     @Test
-    void stagesAreAskedByOneThreadAtATime() throws InterruptedException {
-        AtomicInteger asked = new AtomicInteger();
+    void stagesRunOnOneThreadAtATime() throws InterruptedException {
+        AtomicInteger runs = new AtomicInteger();
         CompletableFuture<Thread> other = new CompletableFuture<>();
         Balancer slow = Balancer.over(current::get)
                 .stage(instances -> {
-                    if (asked.incrementAndGet() == 1) {
+                    if (runs.incrementAndGet() == 1) {
                         other.join().start();
-                        awaitUntilItWaits(other.join());
-                        assertThat(asked).hasValue(1);
+                        awaitBlocked(other.join());
+                        assertThat(runs).hasValue(1);
                     }
                     return new Selection(instances, "all", "");
                 })
@@ -81,11 +81,11 @@ class BalancerConcurrencyTest {
         other.complete(new Thread(() -> slow.choose().close()));
         slow.choose().close();
         other.join().join();
-        assertThat(asked).hasValue(1); // the waiting thread reuses the first thread's result
+        assertThat(runs).hasValue(1); // the waiting thread reuses the first thread's result
     }
 
     /** Spins until the given thread has blocked or terminated. */
-    private static void awaitUntilItWaits(Thread thread) {
+    private static void awaitBlocked(Thread thread) {
         Set<Thread.State> running = EnumSet.of(Thread.State.NEW, Thread.State.RUNNABLE);
         while (running.contains(thread.getState())) {
             Thread.onSpinWait();

@@ -3,13 +3,13 @@ package io.serviceregistry.client.balance;
 import static io.serviceregistry.client.EffectiveStatus.DOWN;
 import static io.serviceregistry.client.EffectiveStatus.DRAINING;
 import static io.serviceregistry.client.EffectiveStatus.LAPSED;
-import static io.serviceregistry.client.testkit.Instances.held;
-import static io.serviceregistry.client.testkit.Instances.inZone;
-import static io.serviceregistry.client.testkit.Instances.registeredAgain;
-import static io.serviceregistry.client.testkit.Instances.snapshot;
-import static io.serviceregistry.client.testkit.Instances.up;
-import static io.serviceregistry.client.testkit.Instances.weighted;
-import static io.serviceregistry.client.testkit.Instances.with;
+import static io.serviceregistry.client.testkit.TestInstances.inZone;
+import static io.serviceregistry.client.testkit.TestInstances.preserved;
+import static io.serviceregistry.client.testkit.TestInstances.registeredAgain;
+import static io.serviceregistry.client.testkit.TestInstances.snapshot;
+import static io.serviceregistry.client.testkit.TestInstances.up;
+import static io.serviceregistry.client.testkit.TestInstances.weighted;
+import static io.serviceregistry.client.testkit.TestInstances.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -37,12 +37,12 @@ class BalancerTest {
     private volatile ServiceSnapshot snapshot = snapshot(up("a"), up("b"), up("c"));
 
     @Nested
-    class WithNothingSet {
+    class WithDefaults {
 
         private final Balancer balancer = Balancer.over(() -> snapshot).build();
 
         @Test
-        void callsGoRoundTheHealthyOnes() {
+        void rotatesOverHealthyInstances() {
             snapshot = snapshot(up("a"), with(DOWN, up("b")), up("c"), with(DRAINING, up("d")));
             for (int round = 0; round < 5; round++) {
                 assertThat(List.of(call(balancer), call(balancer))).containsExactlyInAnyOrder("a", "c");
@@ -57,7 +57,7 @@ class BalancerTest {
         }
 
         @Test
-        void callsGoToWhoeverCouldAnswerWhenNoneIsHealthy() {
+        void panicsIfNoInstanceIsHealthy() {
             snapshot = snapshot(with(LAPSED, up("a")), with(DRAINING, up("b")));
             assertThat(call(balancer)).isEqualTo("a");
             assertThat(balancer.selections()).extracting(Selection::verdict).containsExactly(PanicRule.PANIC);
@@ -71,7 +71,7 @@ class BalancerTest {
                 Balancer.over(() -> snapshot).name("payments").build();
 
         @Test
-        void theExceptionSaysWhyNoneIsHealthy() {
+        void exceptionReportsWhyNoneIsHealthy() {
             snapshot = snapshot(with(DRAINING, up("a")));
             NoInstanceException none = catchThrowableOfType(NoInstanceException.class, balancer::choose);
             assertThat(none.whyNoneHealthy()).contains(EmptyReason.ALL_DRAINING);
@@ -83,7 +83,7 @@ class BalancerTest {
         }
 
         @Test
-        void theExceptionSaysThatNothingIsKnownYet() {
+        void exceptionReportsThatNoDataIsLoaded() {
             snapshot = ServiceSnapshot.NONE;
             NoInstanceException none = catchThrowableOfType(NoInstanceException.class, balancer::choose);
             assertThat(none.source()).isEqualTo(ServiceSnapshot.Source.NONE);
@@ -92,7 +92,7 @@ class BalancerTest {
         }
 
         @Test
-        void theExceptionNamesTheStageThatLeftNone() {
+        void exceptionNamesTheStageThatFilteredOutAll() {
             Balancer picky = Balancer.over(() -> snapshot)
                     .stage(instances -> new Selection(List.of(), "picky", "none is good enough"))
                     .build();
@@ -103,7 +103,7 @@ class BalancerTest {
         }
 
         @Test
-        void theNextInstanceEndsIt() {
+        void recoversWhenAnInstanceAppears() {
             snapshot = ServiceSnapshot.NONE;
             assertThatThrownBy(balancer::choose).isInstanceOf(NoInstanceException.class);
             snapshot = snapshot(up("a"));
@@ -114,39 +114,39 @@ class BalancerTest {
     @Nested
     class Stages {
 
-        private final List<Integer> asked = new ArrayList<>();
+        private final List<Integer> inputSizes = new ArrayList<>();
         private final Balancer balancer = Balancer.over(() -> snapshot)
                 .outliers(outliers)
                 .stage(instances -> {
-                    asked.add(instances.size());
+                    inputSizes.add(instances.size());
                     return new Selection(instances, "counted", "");
                 })
                 .build();
 
         @Test
-        void areAskedOnceForEachSnapshot() {
+        void runOncePerSnapshot() {
             for (int i = 0; i < 100; i++) {
                 call(balancer);
             }
-            assertThat(asked).containsExactly(3);
+            assertThat(inputSizes).containsExactly(3);
             snapshot = snapshot(up("a"), up("b"));
             call(balancer);
-            assertThat(asked).containsExactly(3, 2);
+            assertThat(inputSizes).containsExactly(3, 2);
         }
 
         @Test
-        void areAskedAgainWhenOneIsEjectedAndWhenItReturns() {
+        void runAgainWhenAnEjectionStartsOrEnds() {
             String failing = failUntilEjected(balancer);
-            assertThat(asked).containsExactly(3);
+            assertThat(inputSizes).containsExactly(3);
             assertThat(List.of(call(balancer), call(balancer), call(balancer))).doesNotContain(failing);
-            assertThat(asked).containsExactly(3, 2);
+            assertThat(inputSizes).containsExactly(3, 2);
             nowNanos.addAndGet(Duration.ofSeconds(10).toNanos());
             assertThat(List.of(call(balancer), call(balancer), call(balancer))).contains(failing);
-            assertThat(asked).containsExactly(3, 2, 3);
+            assertThat(inputSizes).containsExactly(3, 2, 3);
         }
 
         @Test
-        void thatEjectComeBeforeTheZoneSoThatCallsGoElsewhere() {
+        void applyEjectionBeforeZonePreference() {
             snapshot = snapshot(inZone("x", "near"), inZone("y", "far"));
             Balancer zoned =
                     Balancer.over(() -> snapshot).outliers(outliers).zone("x").build();
@@ -158,7 +158,7 @@ class BalancerTest {
         }
 
         @Test
-        void takeTheSharesTheyAreGiven() {
+        void useTheConfiguredPanicThreshold() {
             snapshot = snapshot(up("a"), with(DOWN, up("b")), with(DOWN, up("c")));
             assertThat(Balancer.over(() -> snapshot).panicBelow(0.5).build().candidates())
                     .hasSize(3);
@@ -187,7 +187,7 @@ class BalancerTest {
         }
 
         @Test
-        void isOfAnotherZoneWhenTheOwnHasNoOther() {
+        void fallsBackToAnotherZone() {
             snapshot = snapshot(inZone("x", "near"), inZone("y", "far"), with(DOWN, inZone("y", "down")));
             Set<InstanceKey> tried = new HashSet<>();
             assertThat(id(balancer.choose(tried))).isEqualTo("near");
@@ -198,8 +198,8 @@ class BalancerTest {
         }
 
         @Test
-        void isOneThatTheRegistryHoldsWhenNoneOfTheLivingIsLeft() {
-            snapshot = snapshot(held(up("a")), up("b"), held(up("c")), up("d"));
+        void fallsBackToSelfPreservedInstances() {
+            snapshot = snapshot(preserved(up("a")), up("b"), preserved(up("c")), up("d"));
             Choice second = balancer.choose().another();
             assertThat(id(second)).isIn("b", "d");
             Choice third = second.another();
@@ -207,7 +207,7 @@ class BalancerTest {
         }
 
         @Test
-        void isNotTheSameInstanceRegisteredAnew() {
+        void skipsATriedInstanceThatReRegistered() {
             snapshot = snapshot(up("a"));
             Choice first = balancer.choose();
             snapshot = snapshot(registeredAgain(up("a")), up("b"));
@@ -215,7 +215,7 @@ class BalancerTest {
         }
 
         @Test
-        void doesNotUnsettleTheTurns() {
+        void doesNotDisturbTheRotation() {
             List<String> inTurn = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
                 Choice choice = balancer.choose();
@@ -230,7 +230,7 @@ class BalancerTest {
     }
 
     @Test
-    void weightsThatChangeHoldFromTheNextCallOn() {
+    void weightChangesApplyToTheNextCall() {
         Balancer balancer =
                 Balancer.over(() -> snapshot).policy(Policies.weighted()).build();
         snapshot = snapshot(weighted("a", 1), weighted("b", 9));
@@ -240,7 +240,7 @@ class BalancerTest {
     }
 
     @Test
-    void countsOutliveSnapshotsAndAbsencesAndEndWithTheRegistration() {
+    void inFlightCountsLastUntilReRegistration() {
         Balancer balancer = Balancer.over(() -> snapshot).build();
         snapshot = snapshot(up("a"));
         Choice running = balancer.choose();
@@ -258,7 +258,7 @@ class BalancerTest {
     }
 
     @Test
-    void countsOfThoseThatAreGoneAreForgotten() {
+    void dropsTheCountersOfRemovedInstances() {
         Balancer balancer = Balancer.over(() -> snapshot).build();
         List<Instance> present = new ArrayList<>(up(5));
         for (int i = 5; i < 1_000; i++) { // simulates continuous redeployment
@@ -267,7 +267,7 @@ class BalancerTest {
             snapshot = snapshot(present);
             call(balancer);
         }
-        assertThat(balancer.counted()).isLessThanOrEqualTo(6);
+        assertThat(balancer.trackedCount()).isLessThanOrEqualTo(6);
     }
 
     /** Fails the calls to one instance until it is ejected, lets all others succeed, and returns the id of that instance. */

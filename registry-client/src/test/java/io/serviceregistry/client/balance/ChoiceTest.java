@@ -1,7 +1,7 @@
 package io.serviceregistry.client.balance;
 
-import static io.serviceregistry.client.testkit.Instances.snapshot;
-import static io.serviceregistry.client.testkit.Instances.up;
+import static io.serviceregistry.client.testkit.TestInstances.snapshot;
+import static io.serviceregistry.client.testkit.TestInstances.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,31 +10,31 @@ import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ServiceSnapshot;
-import io.serviceregistry.client.testkit.Instances;
+import io.serviceregistry.client.testkit.TestInstances;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ChoiceTest {
 
-    private final List<String> heard = new ArrayList<>();
+    private final List<String> results = new ArrayList<>();
     private final ServiceSnapshot one = snapshot(up("a"));
     private final Balancer balancer = Balancer.over(() -> one)
             .listener(new CallListener() {
                 @Override
                 public void succeeded(Instance instance) {
-                    heard.add("succeeded");
+                    results.add("succeeded");
                 }
 
                 @Override
                 public void failed(Instance instance) {
-                    heard.add("failed");
+                    results.add("failed");
                 }
             })
             .build();
 
     @Test
-    void isInFlightUntilItEnds() {
+    void isInFlightUntilCompleted() {
         Choice first = balancer.choose();
         Choice second = balancer.choose();
         Choice third = balancer.choose();
@@ -47,13 +47,13 @@ class ChoiceTest {
     }
 
     @Test
-    void closedWithoutAWordCountsAsNeither() {
+    void closeWithoutAResultNotifiesNoListener() {
         balancer.choose().close();
-        assertThat(heard).isEmpty();
+        assertThat(results).isEmpty();
     }
 
     @Test
-    void theFirstWordCountsAndNoneAfterIt() {
+    void onlyTheFirstResultCounts() {
         try (Choice choice = balancer.choose()) {
             choice.failed();
             choice.succeeded();
@@ -62,12 +62,12 @@ class ChoiceTest {
         Choice closed = balancer.choose();
         closed.close();
         closed.failed();
-        assertThat(heard).containsExactly("failed");
+        assertThat(results).containsExactly("failed");
         assertThat(outstanding()).isZero();
     }
 
     @Test
-    void namesItsEndpoints() {
+    void returnsEndpointsByName() {
         InstanceSpec spec = up("a").spec().withEndpoint("admin", "http://a:81");
         try (Choice choice = over(spec).choose()) {
             assertThat(choice.endpoint()).isEqualTo(Endpoint.of("http://a:80"));
@@ -86,7 +86,7 @@ class ChoiceTest {
 
     private static Balancer over(InstanceSpec spec) {
         ServiceSnapshot snapshot =
-                ServiceSnapshot.registry(1, List.of(Instances.up(spec)), EmptyReason.NO_SUCH_SERVICE);
+                ServiceSnapshot.registry(1, List.of(TestInstances.up(spec)), EmptyReason.NO_SUCH_SERVICE);
         return Balancer.over(() -> snapshot).build();
     }
 }

@@ -1,7 +1,7 @@
 package io.serviceregistry.client.balance;
 
-import static io.serviceregistry.client.testkit.Instances.snapshot;
-import static io.serviceregistry.client.testkit.Instances.up;
+import static io.serviceregistry.client.testkit.TestInstances.snapshot;
+import static io.serviceregistry.client.testkit.TestInstances.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.client.InstanceKey;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that the load balancing example in docs/client.md, copied here between the markers, compiles and works as documented. */
+/** Verifies that the load balancing example in docs/guides/client.md, copied here between the markers, compiles and works as documented. */
 class DocumentedExampleTest {
 
     private static final Path HERE =
@@ -52,18 +52,18 @@ class DocumentedExampleTest {
     // end of example
 
     @Test
-    void aCallThatFailsIsMadeElsewhere() throws IOException {
+    void retriesAFailedCallOnAnotherInstance() throws IOException {
         assertThat(fetch("/orders")).isEqualTo("answer 2");
         assertThat(called).hasSize(2).doesNotHaveDuplicates().allMatch(uri -> uri.endsWith(":80/orders"));
         assertThat(balancer.candidates()).allMatch(candidate -> candidate.outstanding() == 0);
     }
 
     @Test
-    void thePageShowsWhatIsCompiledHere() throws IOException {
+    void documentationMatchesThisSource() throws IOException {
         String source = Files.readString(HERE);
         String example =
                 source.substring(source.indexOf("    // example\n"), source.indexOf("    // end of example\n"));
-        assertThat(Files.readString(Path.of("../docs/client.md")))
+        assertThat(Files.readString(Path.of("../docs/guides/client.md")))
                 .contains(
                         example.replace("    // example\n", "").stripTrailing().stripIndent());
     }

@@ -1,13 +1,13 @@
 package io.serviceregistry.client.balance;
 
-import static io.serviceregistry.client.testkit.Instances.ids;
-import static io.serviceregistry.client.testkit.Instances.registeredAgain;
-import static io.serviceregistry.client.testkit.Instances.up;
+import static io.serviceregistry.client.testkit.TestInstances.ids;
+import static io.serviceregistry.client.testkit.TestInstances.registeredAgain;
+import static io.serviceregistry.client.testkit.TestInstances.up;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.client.Instance;
-import io.serviceregistry.client.testkit.Seeds;
+import io.serviceregistry.client.testkit.ClientTestSeeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ class OutlierEjectionTest {
     class AnInstance {
 
         @Test
-        void isLeftOutAfterFiveFailuresInARow() {
+        void isEjectedAfterFiveConsecutiveFailures() {
             fail(4, a);
             assertThat(chosen()).contains("a");
             fail(1, a);
@@ -39,7 +39,7 @@ class OutlierEjectionTest {
         }
 
         @Test
-        void isNotLeftOutForFailuresWithASuccessBetween() {
+        void isNotEjectedForNonConsecutiveFailures() {
             fail(4, a);
             ejection.succeeded(a);
             fail(4, a);
@@ -47,11 +47,11 @@ class OutlierEjectionTest {
         }
 
         @Test
-        void comesBackWhenItsTimeIsOver() {
+        void returnsWhenItsEjectionEnds() {
             fail(5, a);
-            pass(Duration.ofSeconds(10).minus(MOMENT));
+            advance(Duration.ofSeconds(10).minus(MOMENT));
             assertThat(chosen()).doesNotContain("a");
-            pass(MOMENT);
+            advance(MOMENT);
             assertThat(chosen()).contains("a");
         }
 
@@ -72,21 +72,21 @@ class OutlierEjectionTest {
         }
 
         @Test
-        void isLeftOutTwiceAsLongEachTimeUpToTheLongest() {
+        void isEjectedTwiceAsLongEachTimeUpToTheMaximum() {
             for (int seconds : new int[] {10, 20, 40, 80, 160, 300, 300}) {
                 ejectAndReturn(seconds);
             }
         }
 
         @Test
-        void isNotHeldToCallsThatBeganBeforeItWasEjected() {
+        void isNotPenalizedForFailuresDuringItsEjection() {
             fail(9, a);
-            pass(Duration.ofSeconds(10));
+            advance(Duration.ofSeconds(10));
             assertThat(chosen()).contains("a");
         }
 
         @Test
-        void thatSucceedsWhileEjectedIsBackAtOnce() {
+        void returnsImmediatelyAfterASuccess() {
             fail(5, a);
             ejection.succeeded(a);
             assertThat(chosen()).contains("a");
@@ -103,19 +103,19 @@ class OutlierEjectionTest {
 
         private void ejectAndReturn(int seconds) {
             fail(5, a);
-            pass(Duration.ofSeconds(seconds).minus(MOMENT));
+            advance(Duration.ofSeconds(seconds).minus(MOMENT));
             assertThat(chosen()).as("shortly before %s s", seconds).doesNotContain("a");
-            pass(MOMENT);
+            advance(MOMENT);
             assertThat(chosen()).as("after %s s", seconds).contains("a");
         }
     }
 
     @Nested
-    class TheShare {
+    class MaxShare {
 
         @Test
-        void ofInstancesLeftOutIsNeverExceededAndOneAlwaysStays() {
-            SplittableRandom random = new SplittableRandom(Seeds.seed());
+        void isNeverExceededAndLeavesOneInstance() {
+            SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed());
             for (int i = 0; i < 500; i++) {
                 double share = random.nextInt(11) / 10.0;
                 OutlierEjection some = new OutlierEjection(OutlierLimits.DEFAULT.withMaxShare(share), nowNanos::get);
@@ -126,7 +126,7 @@ class OutlierEjectionTest {
                 Selection selection = some.select(all);
                 int out = all.size() - selection.instances().size();
                 assertThat(out)
-                        .as("of %s at %s, seed %s", all.size(), share, Seeds.seed())
+                        .as("of %s at %s, seed %s", all.size(), share, ClientTestSeeds.seed())
                         .isLessThanOrEqualTo((int) (all.size() * share))
                         .isEqualTo(some.ejected().size());
                 assertThat(selection.instances()).isNotEmpty();
@@ -134,7 +134,7 @@ class OutlierEjectionTest {
         }
 
         @Test
-        void holdsForAListThatShrinks() {
+        void appliesToAShrinkingList() {
             fail(5, a);
             fail(5, four.get(1));
             assertThat(chosen()).containsExactly("c", "d");
@@ -144,10 +144,10 @@ class OutlierEjectionTest {
         }
 
         @Test
-        void goesToThoseWhoseTimeEndsLast() {
+        void excludesTheInstancesWhoseEjectionEndsLast() {
             for (Instance instance : four) {
                 fail(5, instance);
-                pass(MOMENT);
+                advance(MOMENT);
             }
             Selection selection = ejection.select(four);
             assertThat(ids(selection.instances())).containsExactly("a", "b");
@@ -159,11 +159,11 @@ class OutlierEjectionTest {
     class TheEpoch {
 
         @Test
-        void growsWheneverOtherInstancesAreToBeCalled() {
+        void advancesWhenTheEjectedSetChanges() {
             long before = ejection.epoch();
             fail(5, a);
             long ejected = ejection.epoch();
-            pass(Duration.ofSeconds(10));
+            advance(Duration.ofSeconds(10));
             long returned = ejection.epoch();
             fail(1, a);
             long ejectedAgain = ejection.epoch();
@@ -175,59 +175,59 @@ class OutlierEjectionTest {
         }
 
         @Test
-        void standsStillWhileTheSameAreCalled() {
+        void isConstantWhileTheEjectedSetIsUnchanged() {
             fail(5, a);
             long ejected = ejection.epoch();
             fail(4, four.get(1));
             fail(3, a);
             ejection.succeeded(four.get(1));
             ejection.succeeded(four.get(2));
-            pass(Duration.ofSeconds(9));
+            advance(Duration.ofSeconds(9));
             assertThat(ejection.epoch()).isEqualTo(ejected);
         }
 
         @Test
-        void noticesEachReturnOfSeveral() {
+        void advancesAtTheEndOfEachEjection() {
             fail(5, a);
-            pass(Duration.ofSeconds(3));
+            advance(Duration.ofSeconds(3));
             fail(5, four.get(1));
-            pass(Duration.ofSeconds(7));
+            advance(Duration.ofSeconds(7));
             assertThat(ejection.epoch()).isEqualTo(3);
-            pass(Duration.ofSeconds(3));
+            advance(Duration.ofSeconds(3));
             assertThat(ejection.epoch()).isEqualTo(4);
             assertThat(chosen()).containsExactly("a", "b", "c", "d");
         }
     }
 
     @Nested
-    class Memory {
+    class FailureHistory {
 
         @Test
-        void isOfThoseThatFailedOnly() {
+        void coversOnlyFailedInstances() {
             four.forEach(ejection::succeeded);
             fail(1, a);
-            assertThat(ejection.remembered()).isEqualTo(1);
+            assertThat(ejection.trackedCount()).isEqualTo(1);
             ejection.succeeded(a);
-            assertThat(ejection.remembered()).isZero();
+            assertThat(ejection.trackedCount()).isZero();
         }
 
         @Test
-        void ofThoseThatAreGoneEndsWithTheirEjection() {
+        void isDroppedForRemovedInstancesAfterTheirEjection() {
             List<Instance> present = new ArrayList<>(up(10));
             for (int i = 10; i < 10_000; i++) { // simulates continuous redeployment
                 fail(i % 3 == 0 ? 5 : 1, present.remove(0));
                 present.add(up("i-" + i));
                 ejection.select(present);
-                pass(Duration.ofSeconds(1));
+                advance(Duration.ofSeconds(1));
             }
-            assertThat(ejection.remembered()).isBetween(1, 10);
-            pass(Duration.ofSeconds(10));
+            assertThat(ejection.trackedCount()).isBetween(1, 10);
+            advance(Duration.ofSeconds(10));
             ejection.select(present);
-            assertThat(ejection.remembered()).isZero();
+            assertThat(ejection.trackedCount()).isZero();
         }
 
         @Test
-        void ofAnEjectionOutlivesAnAbsence() {
+        void survivesABriefAbsenceOfTheInstance() {
             fail(5, a);
             ejection.select(four.subList(1, 4)); // as if a health check was briefly critical
             assertThat(chosen()).doesNotContain("a");
@@ -235,7 +235,7 @@ class OutlierEjectionTest {
     }
 
     @Test
-    void limitsThatMakeNoSenseAreRefused() {
+    void rejectsInvalidLimits() {
         assertThatThrownBy(() -> OutlierLimits.DEFAULT.withConsecutiveFailures(0))
                 .hasMessage("consecutiveFailures: 0 (expected: >= 1)");
         assertThatThrownBy(() -> OutlierLimits.DEFAULT.withTimes(Duration.ofSeconds(2), Duration.ofSeconds(1)))
@@ -259,7 +259,7 @@ class OutlierEjectionTest {
         }
     }
 
-    private void pass(Duration time) {
+    private void advance(Duration time) {
         nowNanos.addAndGet(time.toNanos());
     }
 }

@@ -7,18 +7,18 @@ import static io.serviceregistry.client.EffectiveStatus.OUT_OF_SERVICE;
 import static io.serviceregistry.client.EffectiveStatus.STARTING;
 import static io.serviceregistry.client.EffectiveStatus.UNRECOGNIZED;
 import static io.serviceregistry.client.EffectiveStatus.WARN;
-import static io.serviceregistry.client.testkit.Instances.held;
-import static io.serviceregistry.client.testkit.Instances.ids;
-import static io.serviceregistry.client.testkit.Instances.overridden;
-import static io.serviceregistry.client.testkit.Instances.up;
-import static io.serviceregistry.client.testkit.Instances.with;
+import static io.serviceregistry.client.testkit.TestInstances.ids;
+import static io.serviceregistry.client.testkit.TestInstances.overridden;
+import static io.serviceregistry.client.testkit.TestInstances.preserved;
+import static io.serviceregistry.client.testkit.TestInstances.up;
+import static io.serviceregistry.client.testkit.TestInstances.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Instance;
-import io.serviceregistry.client.testkit.Instances;
-import io.serviceregistry.client.testkit.Seeds;
+import io.serviceregistry.client.testkit.ClientTestSeeds;
+import io.serviceregistry.client.testkit.TestInstances;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -36,7 +36,7 @@ class PanicRuleTest {
         Selection selection = PanicRule.DEFAULT.select(List.of(
                 up("up"),
                 with(WARN, up("warn")),
-                held(up("held")),
+                preserved(up("held")),
                 with(DOWN, up("down")),
                 with(LAPSED, up("lapsed"))));
         assertThat(ids(selection.instances())).containsExactly("up", "warn");
@@ -45,9 +45,9 @@ class PanicRuleTest {
     }
 
     @Test
-    void theLivingAreCalledAloneWhileTheyAreAQuarterOfTheHealthy() {
+    void prefersValidLeasesIfTheyAreAQuarterOfTheHealthy() {
         List<Instance> held =
-                IntStream.range(0, 6).mapToObj(i -> held(up("held-" + i))).toList();
+                IntStream.range(0, 6).mapToObj(i -> preserved(up("held-" + i))).toList();
         List<Instance> instances = new ArrayList<>(held);
         instances.add(1, up("a"));
         assertThat(PanicRule.DEFAULT.select(instances).instances())
@@ -59,7 +59,7 @@ class PanicRuleTest {
     }
 
     @Test
-    void whenNoneIsHealthyAllThatCouldStillAnswerAreCalled() {
+    void callsAllEligibleInstancesIfNoneIsHealthy() {
         Selection selection = PanicRule.DEFAULT.select(List.of(
                 with(DOWN, up("down")),
                 with(LAPSED, up("lapsed")),
@@ -72,7 +72,7 @@ class PanicRuleTest {
     }
 
     @Test
-    void oneThatLapsedWhileDrainingIsNotCalled() {
+    void skipsInstancesThatExpiredWhileDraining() {
         Selection selection = PanicRule.DEFAULT.select(List.of(
                 with(LAPSED, with(DRAINING, up("drained"))),
                 with(LAPSED, with(OUT_OF_SERVICE, up("out"))),
@@ -83,14 +83,14 @@ class PanicRuleTest {
     }
 
     @Test
-    void oneThatAnOperatorTookDownIsNotCalled() {
+    void skipsInstancesWithAStatusOverride() {
         Selection selection =
                 PanicRule.DEFAULT.select(List.of(overridden(DOWN, up("down")), with(LAPSED, up("lapsed"))));
         assertThat(ids(selection.instances())).containsExactly("lapsed");
     }
 
     @Test
-    void ofThreeOfWhichTwoCrashedTheLastIsCalledAlone() {
+    void callsOnlyTheSurvivorOfThreeByDefault() {
         List<Instance> instances = List.of(up("a"), with(LAPSED, up("b")), with(LAPSED, up("c")));
         assertThat(ids(PanicRule.DEFAULT.select(instances).instances())).containsExactly("a");
         assertThat(ids(new PanicRule(0.5).select(instances).instances())).containsExactly("a", "b", "c");
@@ -104,7 +104,7 @@ class PanicRuleTest {
     }
 
     @Test
-    void theShareItselfIsNoPanicYet() {
+    void doesNotPanicExactlyAtTheThreshold() {
         List<Instance> instances = List.of(up("a"), with(DOWN, up("b")), with(DOWN, up("c")), with(DOWN, up("d")));
         assertThat(new PanicRule(0.25).select(instances).verdict()).isEqualTo(PanicRule.HEALTHY);
         assertThat(new PanicRule(0.26).select(instances))
@@ -112,16 +112,16 @@ class PanicRuleTest {
     }
 
     @Test
-    void neverMeansNever() {
+    void disabledPanicSelectsNoUnhealthyInstance() {
         assertThat(PanicRule.never().select(List.of(with(DOWN, up("a")))).instances())
                 .isEmpty();
     }
 
     @Test
-    void whateverTheInstancesNobodysIntentIsOverruled() {
-        SplittableRandom random = new SplittableRandom(Seeds.seed());
+    void neverSelectsInstancesExcludedOnPurpose() {
+        SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed());
         for (int i = 0; i < 2_000; i++) {
-            List<Instance> all = Instances.generated(8, random);
+            List<Instance> all = TestInstances.generated(8, random);
             double below = random.nextInt(11) / 10.0;
             Selection selection = new PanicRule(below).select(all);
             List<Instance> healthy = all.stream().filter(Instance::healthy).toList();
@@ -130,13 +130,13 @@ class PanicRuleTest {
                     .toList();
             boolean tooFew = healthy.isEmpty() || (double) healthy.size() / callable.size() < below;
             assertThat(selection.instances())
-                    .as("below %s of %s, seed %s", below, all, Seeds.seed())
+                    .as("below %s of %s, seed %s", below, all, ClientTestSeeds.seed())
                     .isEqualTo(tooFew ? callable : healthy);
         }
     }
 
     @Test
-    void aShareIsAShare() {
+    void rejectsAThresholdOutOfRange() {
         assertThatThrownBy(() -> new PanicRule(20)).hasMessage("below: 20.0 (expected: 0..1)");
         assertThatThrownBy(() -> new PanicRule(Double.NaN)).isInstanceOf(IllegalArgumentException.class);
     }

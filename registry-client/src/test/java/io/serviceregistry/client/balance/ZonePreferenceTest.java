@@ -1,15 +1,15 @@
 package io.serviceregistry.client.balance;
 
 import static io.serviceregistry.client.EffectiveStatus.DOWN;
-import static io.serviceregistry.client.testkit.Instances.ids;
-import static io.serviceregistry.client.testkit.Instances.inZone;
-import static io.serviceregistry.client.testkit.Instances.with;
+import static io.serviceregistry.client.testkit.TestInstances.ids;
+import static io.serviceregistry.client.testkit.TestInstances.inZone;
+import static io.serviceregistry.client.testkit.TestInstances.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.client.Instance;
-import io.serviceregistry.client.testkit.Instances;
-import io.serviceregistry.client.testkit.Seeds;
+import io.serviceregistry.client.testkit.ClientTestSeeds;
+import io.serviceregistry.client.testkit.TestInstances;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -26,14 +26,14 @@ class ZonePreferenceTest {
     }
 
     @Test
-    void withTooFewInTheZoneCallsGoToAll() {
+    void spillsOverIfTheZoneHasTooFewInstances() {
         Selection selection = ZonePreference.of("b").withMinInZone(2).select(three);
         assertThat(selection.instances()).isEqualTo(three);
         assertThat(selection.verdict()).isEqualTo(ZonePreference.SPILL_OVER);
     }
 
     @Test
-    void thoseThatAreNotHealthyDoNotMakeEnough() {
+    void unhealthyInstancesDoNotCountTowardTheMinimum() {
         List<Instance> panic = List.of(with(DOWN, inZone("a", "a-1")), with(DOWN, inZone("b", "b-1")));
         assertThat(ZonePreference.of("a").select(panic).instances()).isEqualTo(panic);
     }
@@ -45,10 +45,10 @@ class ZonePreferenceTest {
     }
 
     @Test
-    void whateverTheInstancesItIsAllOrNothing() {
-        SplittableRandom random = new SplittableRandom(Seeds.seed());
+    void selectsEitherTheZoneOrAllInstances() {
+        SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed());
         for (int i = 0; i < 2_000; i++) {
-            List<Instance> all = Instances.generated(8, random);
+            List<Instance> all = TestInstances.generated(8, random);
             int enough = 1 + random.nextInt(4);
             Selection selection = new ZonePreference("a", enough).select(all);
             List<Instance> near = all.stream()
@@ -56,13 +56,13 @@ class ZonePreferenceTest {
                     .toList();
             boolean stays = near.stream().filter(Instance::healthy).count() >= enough;
             assertThat(selection.instances())
-                    .as("%s enough of %s, seed %s", enough, all, Seeds.seed())
+                    .as("%s enough of %s, seed %s", enough, all, ClientTestSeeds.seed())
                     .isEqualTo(stays ? near : all);
         }
     }
 
     @Test
-    void atLeastOneMustBeEnough() {
+    void rejectsAMinimumBelowOne() {
         assertThatThrownBy(() -> new ZonePreference("a", 0)).hasMessage("minInZone: 0 (expected: >= 1)");
     }
 }

@@ -30,7 +30,7 @@ class BackupClusterTest {
     /** Number of 7 KiB instances. The backup must be much larger than the data in flight when its first chunk arrives. */
     private static final int INSTANCES = 1_500;
 
-    private static final int AT_ONCE = 50;
+    private static final int BATCH_SIZE = 50;
 
     @TempDir
     private static Path directory;
@@ -46,8 +46,8 @@ class BackupClusterTest {
         nodes = NodeProcesses.started(3, directory);
         client = client(nodes.addresses());
         Map<String, String> metadata = Map.of("a", "x".repeat(3_500), "b", "y".repeat(3_500));
-        for (int first = 0; first < INSTANCES; first += AT_ONCE) {
-            CompletableFuture.allOf(IntStream.range(first, first + AT_ONCE)
+        for (int first = 0; first < INSTANCES; first += BATCH_SIZE) {
+            CompletableFuture.allOf(IntStream.range(first, first + BATCH_SIZE)
                             .mapToObj(i -> client.async()
                                     .register(InstanceSpec.of(InstanceKey.of("payments", "i-" + i))
                                             .withLease(LeasePolicy.withoutTtl())
@@ -64,27 +64,27 @@ class BackupClusterTest {
     }
 
     @Test
-    void anotherNodeGivesItFromTheBeginning() throws Exception {
+    void restartsTheDownloadFromAnotherNode() throws Exception {
         Path file = Files.createFile(backups.resolve("backup"));
-        Set<String> gave = new HashSet<>();
+        Set<String> sources = new HashSet<>();
         BackupSummary summary = client.backup(file, ReadOptions.local(), (address, bytes) -> {
-            if (gave.isEmpty()) {
+            if (sources.isEmpty()) {
                 nodes.kill(id(address));
             }
-            gave.add(address);
+            sources.add(address);
         });
-        assertThat(gave).hasSize(2);
+        assertThat(sources).hasSize(2);
         assertThat(summary.instances()).isEqualTo(INSTANCES);
         assertThat(RegistryClient.verifyBackup(file)).isEqualTo(summary);
     }
 
     @Test
-    void withNobodyLeftItFailsAndSaysSo() throws Exception {
+    void failsIfNoOtherNodeIsKnown() throws Exception {
         Path file = Files.createFile(backups.resolve("backup"));
         String only = nodes.ids().stream().filter(nodes::isRunning).findFirst().orElseThrow();
-        try (RegistryClient knowsNoOther = client(List.of(nodes.address(only)))) {
-            assertThatThrownBy(
-                            () -> knowsNoOther.backup(file, ReadOptions.local(), (address, bytes) -> nodes.kill(only)))
+        try (RegistryClient singleNodeClient = client(List.of(nodes.address(only)))) {
+            assertThatThrownBy(() ->
+                            singleNodeClient.backup(file, ReadOptions.local(), (address, bytes) -> nodes.kill(only)))
                     .isInstanceOfSatisfying(
                             RegistryException.class,
                             lost -> assertThat(lost.isRetrySafe()).isTrue())

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /** Inspects a cluster from outside, with a separate client for each node. */
 final class ClusterObserver implements AutoCloseable {
     /** Timeout for waits in cluster tests. Generous because nodes and tests share the CPU, but below the build's timeout. */
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration WAIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final NodeProcesses nodes;
     private final SortedMap<String, RegistryClient> clients = new TreeMap<>();
@@ -55,7 +55,7 @@ final class ClusterObserver implements AutoCloseable {
 
     /** Waits until every node is ready. */
     void awaitReady() {
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.ids())
                         .filteredOn(id -> status(id).filter(NodeStatus::ready).isEmpty())
                         .as("nodes that are not ready")
@@ -64,7 +64,7 @@ final class ClusterObserver implements AutoCloseable {
 
     /** Transfers leadership until the given node leads. On a busy machine the first attempt may time out. */
     void awaitLeader(RegistryClient client, String id) {
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .ignoreExceptionsInstanceOf(RegistryException.class)
                 .untilAsserted(() -> {
                     client.transferLeadership(id);
@@ -92,7 +92,7 @@ final class ClusterObserver implements AutoCloseable {
     }
 
     /** Fails if a node has logged a state divergence, or has not passed the latest consistency check. */
-    void assertNoFalseAlarm() {
+    void assertNoDivergence() {
         for (String id : nodes.ids()) {
             if (nodes.log(id).contains("state differs")) {
                 throw new AssertionError(id + " logged a state divergence: see its log");

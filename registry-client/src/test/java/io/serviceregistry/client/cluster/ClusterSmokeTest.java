@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -26,9 +26,9 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
-import io.serviceregistry.testkit.FreePorts;
+import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.Site;
+import io.serviceregistry.testkit.PortAllocator;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -67,13 +67,13 @@ class ClusterSmokeTest implements ProtocolScenarios {
 
     @BeforeAll
     static void startCluster(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
-        nodes = NodeProcesses.planned(3, directory, Site.LOOPBACK).withHttp(3);
-        nodes.ids().forEach(id -> DNS_PORTS.put(id, FreePorts.find(1).get(0)));
+        nodes = NodeProcesses.planned(3, directory, NodeEnvironment.LOOPBACK).withHttp(3);
+        nodes.ids().forEach(id -> DNS_PORTS.put(id, PortAllocator.find(1).get(0)));
         nodes.withSettings(id -> PROTOCOLS.formatted(DNS_PORTS.get(id)));
         observer = new ClusterObserver(nodes);
         client = RegistryClient.builder()
                 .addresses(nodes.addresses())
-                .callDeadline(PATIENCE)
+                .callDeadline(WAIT_TIMEOUT)
                 .build();
         nodes.startAndAwait();
         observer.awaitReady();
@@ -120,7 +120,7 @@ class ClusterSmokeTest implements ProtocolScenarios {
     @Test
     void aRenewedInstanceOutlivesItsTtl() {
         try (Registration renewed = client.keepRegistered(instance("renewed").withLease(SHORT_LEASE))) {
-            long leaseId = renewed.awaitRegistered(PATIENCE).leaseId();
+            long leaseId = renewed.awaitRegistered(WAIT_TIMEOUT).leaseId();
             // When a younger lease with the same TTL has expired, the TTL has passed on the registry's clock.
             client.register(instance("unrenewed").withLease(SHORT_LEASE));
             eventually(() -> assertThat(read("unrenewed").status()).isEqualTo(EffectiveStatus.LAPSED));
@@ -180,7 +180,7 @@ class ClusterSmokeTest implements ProtocolScenarios {
         long longLeaseId = client.register(instance("long-lease")).leaseId();
         try (Registration survivor = client.keepRegistered(instance("survivor").withLease(SHORT_LEASE));
                 InstanceWatch watch = watch("failover", new CopyOnWriteArrayList<>())) {
-            long leaseId = survivor.awaitRegistered(PATIENCE).leaseId();
+            long leaseId = survivor.awaitRegistered(WAIT_TIMEOUT).leaseId();
             // The node that serves the watch becomes the leader, so that the kill breaks the watch's stream too.
             String leader = nodeOf(watch);
             observer.awaitLeader(client, leader);
@@ -235,13 +235,13 @@ class ClusterSmokeTest implements ProtocolScenarios {
                 events.addAll(changes.events());
             }
         });
-        watch.awaitSynced(PATIENCE);
+        watch.awaitSynced(WAIT_TIMEOUT);
         return watch;
     }
 
     private static String nodeOf(InstanceWatch watch) {
         WatchState state =
-                Awaitility.await().atMost(PATIENCE).until(watch::state, WatchState.Following.class::isInstance);
+                Awaitility.await().atMost(WAIT_TIMEOUT).until(watch::state, WatchState.Following.class::isInstance);
         return nodes.ids().get(nodes.addresses().indexOf(((WatchState.Following) state).node()));
     }
 
@@ -251,7 +251,7 @@ class ClusterSmokeTest implements ProtocolScenarios {
 
     static void eventually(ThrowingRunnable assertion) {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(WAIT_TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptionsMatching(e -> e instanceof RegistryException || e instanceof NamingException)
                 .untilAsserted(assertion);

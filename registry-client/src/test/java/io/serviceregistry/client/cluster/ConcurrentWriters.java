@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +39,7 @@ final class ConcurrentWriters implements AutoCloseable {
     /** Waits for more acknowledgements than there can be writes in flight, so some of the writes start after this call. */
     void awaitProgress() {
         int target = acknowledged.size() + 5 * THREADS;
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(acknowledged.size()).isGreaterThanOrEqualTo(target));
     }
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,7 +15,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
-import io.serviceregistry.client.testkit.NamedServer;
+import io.serviceregistry.client.testkit.NameEchoServer;
 import io.serviceregistry.node.testkit.Shared;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,13 +31,13 @@ import org.junit.jupiter.api.Test;
 class DeadEndpointClusterTest {
     private static final String SERVICE = "deserted";
     private static final Duration LEASE = Duration.ofSeconds(2);
-    private static final Duration A_WHILE = Duration.ofSeconds(1);
+    private static final Duration STABLE_PERIOD = Duration.ofSeconds(1);
 
     private final RegistryClient client;
     private ServiceView view;
     private ManagedChannel channel;
 
-    DeadEndpointClusterTest(@Shared ThreeNodes cluster) {
+    DeadEndpointClusterTest(@Shared SharedThreeNodeCluster cluster) {
         client = cluster.client();
     }
 
@@ -62,47 +62,48 @@ class DeadEndpointClusterTest {
     }
 
     @Test
-    void callsGoOnOnceItIsNoticed() {
-        try (NamedServer one = new NamedServer("one");
-                NamedServer two = new NamedServer("two");
-                NamedServer three = new NamedServer("three");
-                ProxiedLink toThree = new ProxiedLink(
+    void callsSucceedOnceTheDeadInstanceIsDetected() {
+        try (NameEchoServer one = new NameEchoServer("one");
+                NameEchoServer two = new NameEchoServer("two");
+                NameEchoServer three = new NameEchoServer("three");
+                PartitionableTcpProxy toThree = new PartitionableTcpProxy(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         new InetSocketAddress(
                                 InetAddress.getLoopbackAddress(),
                                 URI.create(three.uri()).getPort()));
-                CallProbe probe = new CallProbe(channel)) {
+                PeriodicCaller probe = new PeriodicCaller(channel)) {
             client.register(instance("one", one.uri()).withLease(LeasePolicy.withoutTtl()));
             client.register(instance("two", two.uri()).withLease(LeasePolicy.withoutTtl()));
             Registration third = client.keepRegistered(
                     instance("three", "grpc://127.0.0.1:" + toThree.address().getPort())
                             .withLease(LeasePolicy.ofTtl(LEASE)),
                     RegistrationOptions.DEFAULT.keptOnClose());
-            await().atMost(PATIENCE)
-                    .until(() -> answering(probe, Duration.ofMillis(500)).equals(Set.of("one", "two", "three")));
+            await().atMost(WAIT_TIMEOUT)
+                    .until(() ->
+                            respondingServers(probe, Duration.ofMillis(500)).equals(Set.of("one", "two", "three")));
 
             // Process exit: its connections break, so gRPC skips the instance while it is still registered.
             long killed = System.nanoTime();
             two.close();
-            await().atMost(PATIENCE).until(() -> probe.isWell(A_WHILE, killed));
+            await().atMost(WAIT_TIMEOUT).until(() -> probe.succeededFor(STABLE_PERIOD, killed));
             assertThat(view.current().healthy()).hasSize(3);
 
             // Host failure: connections hang instead of breaking, so only lease expiry reveals it.
             long cut = System.nanoTime();
             toThree.cut();
             third.close(); // stops renewing its lease
-            await().atMost(PATIENCE).until(() -> view.current().healthy().size() == 2);
+            await().atMost(WAIT_TIMEOUT).until(() -> view.current().healthy().size() == 2);
             long noticed = System.nanoTime();
-            await().atMost(PATIENCE).until(() -> probe.isWell(A_WHILE, noticed));
+            await().atMost(WAIT_TIMEOUT).until(() -> probe.succeededFor(STABLE_PERIOD, noticed));
             assertThat(probe.failuresSince(cut))
                     .as("calls go to the dead instance until its lease expires")
                     .isNotEmpty();
         }
     }
 
-    private static Set<String> answering(CallProbe probe, Duration lately) {
-        return probe.since(System.nanoTime() - lately.toNanos()).stream()
-                .map(CallProbe.Call::answeredBy)
+    private static Set<String> respondingServers(PeriodicCaller probe, Duration window) {
+        return probe.since(System.nanoTime() - window.toNanos()).stream()
+                .map(PeriodicCaller.CallResult::server)
                 .filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet());
     }

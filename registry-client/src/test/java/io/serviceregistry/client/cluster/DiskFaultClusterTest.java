@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the behavior that docs/runbooks.md describes for a slow or failing disk, by injecting faults into the system calls of real nodes.
+ * Tests the behavior that docs/operations/runbooks.md describes for a slow or failing disk, by injecting faults into the system calls of real nodes.
  */
 class DiskFaultClusterTest {
     private static final int DISK_FAILED = 72;
@@ -38,58 +38,62 @@ class DiskFaultClusterTest {
     private final RegistryClient client;
     private int registered;
 
-    DiskFaultClusterTest(@Shared ThreeNodes cluster) {
+    DiskFaultClusterTest(@Shared SharedThreeNodeCluster cluster) {
         nodes = cluster.nodes();
         observer = cluster.observer();
         client = cluster.client();
     }
 
     @BeforeEach // per test, because Surefire does not report the tests of an aborted class
-    void traceIfThatIsAllowed() {
-        Strace.missing().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
+    void requireStrace() {
+        Strace.unavailableReason().ifPresent(reason -> abort("strace cannot trace processes: " + reason));
     }
 
     /**
      * Uses long leases. Whether short leases survive a slow disk depends on timing, so {@code ProposerTest} covers it with a manual clock.
      */
     @Test
-    void leadershipLeavesADiskWhoseFsyncTakesSeconds(@Shared ThreeNodes cluster) {
-        try (RegistryClient holder = cluster.patientClient()) {
+    void leaderWithSlowFsyncTransfersLeadership(@Shared SharedThreeNodeCluster cluster) {
+        try (RegistryClient leaseClient = cluster.newLongTimeoutClient()) {
             List<Long> leases = IntStream.range(0, 50)
-                    .mapToObj(i -> holder.register(lasting("kept", i)).leaseId())
+                    .mapToObj(i -> leaseClient.register(longLived("kept", i)).leaseId())
                     .toList();
-            String sick = leader();
+            String faulty = leader();
 
             try (Strace slow = Strace.record(
-                    nodes.process(sick).pid(), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=2000000")) {
-                await().atMost(PATIENCE).untilAsserted(() -> {
-                    assertAllAreRenewed(holder, leases);
-                    assertThat(leader()).isNotEqualTo(sick);
+                    nodes.process(faulty).pid(),
+                    "-e",
+                    "trace=fdatasync",
+                    "-e",
+                    "inject=fdatasync:delay_enter=2000000")) {
+                await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
+                    assertAllAreRenewed(leaseClient, leases);
+                    assertThat(leader()).isNotEqualTo(faulty);
                 });
-                assertThat(observer.status(sick))
+                assertThat(observer.status(faulty))
                         .hasValueSatisfying(
                                 status -> assertThat(status.diskSlow()).isPositive());
                 // As a follower, the slow node does not delay writes.
-                IntStream.range(0, 20).forEach(i -> holder.register(lasting("beside", i)));
-                assertAllAreRenewed(holder, leases);
-                assertThat(nodes.log(sick)).contains("The disk is slow").contains("transferring leadership to");
+                IntStream.range(0, 20).forEach(i -> leaseClient.register(longLived("beside", i)));
+                assertAllAreRenewed(leaseClient, leases);
+                assertThat(nodes.log(faulty)).contains("The disk is slow").contains("transferring leadership to");
                 assertThat(slow.calls()).anyMatch(call -> call.contains("fdatasync"));
             }
 
-            observer.awaitLeader(client, sick);
-            assertThat(observer.instances(sick, "kept"))
+            observer.awaitLeader(client, faulty);
+            assertThat(observer.instances(faulty, "kept"))
                     .hasSize(50)
                     .extracting(Instance::lapses)
                     .containsOnly(0);
         }
     }
 
-    private static InstanceSpec lasting(String service, int number) {
+    private static InstanceSpec longLived(String service, int number) {
         return InstanceSpec.of(InstanceKey.of(service, "i" + number)).withLease(LeasePolicy.ofTtl(Duration.ofHours(1)));
     }
 
-    private static void assertAllAreRenewed(RegistryClient holder, List<Long> leases) {
-        assertThat(holder.renew(leases).outcomes().values())
+    private static void assertAllAreRenewed(RegistryClient leaseClient, List<Long> leases) {
+        assertThat(leaseClient.renew(leases).outcomes().values())
                 .hasSameSizeAs(leases)
                 .containsOnly(RenewalStatus.RENEWED);
     }
@@ -97,47 +101,48 @@ class DiskFaultClusterTest {
     /** A disk is reported as healthy ten seconds after its last slow fsync. */
     @Test
     @LongForm
-    void aDiskThatIsNotSlowAnyMoreIsWellAgain() {
-        String sick = follower();
-        int before = nodes.log(sick).length();
+    void logsRecoveryOfASlowDisk() {
+        String faulty = follower();
+        int before = nodes.log(faulty).length();
         try (Strace slow = Strace.record(
-                nodes.process(sick).pid(), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=2000000")) {
+                nodes.process(faulty).pid(), "-e", "trace=fdatasync", "-e", "inject=fdatasync:delay_enter=2000000")) {
             register();
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(observer.status(sick))
+            await().atMost(WAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(observer.status(faulty))
                             .hasValueSatisfying(
                                     status -> assertThat(status.diskSlow()).isPositive()));
             assertThat(slow.calls()).isNotEmpty();
         }
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(
-                        () -> assertThat(nodes.log(sick).substring(before)).contains("The disk has recovered"));
+                        () -> assertThat(nodes.log(faulty).substring(before)).contains("The disk has recovered"));
     }
 
     @Test
     @LongForm
-    void aNodeEndsWhoseDiskFailsAndComesBackWhenItIsStartedAgain() {
-        String sick = follower();
+    void nodeExitsOnDiskFailureAndRecoversOnRestart() {
+        String faulty = follower();
 
-        endsBy(sick, "fdatasync", "log_inprogress", "-e", "inject=fdatasync:error=EIO:when=1");
-        endsBy(sick, "fdatasync", "stuck", "-e", "inject=fdatasync:delay_enter=60000000");
+        assertExitsOnFault(faulty, "fdatasync", "log_inprogress", "-e", "inject=fdatasync:error=EIO:when=1");
+        assertExitsOnFault(faulty, "fdatasync", "stuck", "-e", "inject=fdatasync:delay_enter=60000000");
 
-        String votes = raftFiles(sick).resolve("raft-meta.tmp").toString();
-        endsBy(sick, "fsync", "raft-meta", "-P", votes, "-e", "inject=fsync:error=EIO");
-        endsBy(sick, "write,pwrite64", "raft-meta", "-P", votes, "-e", "inject=write,pwrite64:error=ENOSPC");
-        endsBy(sick, RENAMES, "raft-meta", "-P", votes, "-e", "inject=" + RENAMES + ":error=EIO");
+        String votes = raftFiles(faulty).resolve("raft-meta.tmp").toString();
+        assertExitsOnFault(faulty, "fsync", "raft-meta", "-P", votes, "-e", "inject=fsync:error=EIO");
+        assertExitsOnFault(
+                faulty, "write,pwrite64", "raft-meta", "-P", votes, "-e", "inject=write,pwrite64:error=ENOSPC");
+        assertExitsOnFault(faulty, RENAMES, "raft-meta", "-P", votes, "-e", "inject=" + RENAMES + ":error=EIO");
     }
 
     /** The rename of the vote file is not durable until its directory is fsynced, so a power loss could otherwise undo a granted vote. */
     @Test
-    void theDirectoryOfAVoteIsForcedBeforeTheVoteIsGiven() {
+    void fsyncsTheDirectoryBeforeGrantingAVote() {
         String voter = follower();
         String current = raftFiles(voter).toString();
 
         // Check the next system call of the renaming thread, which also sends the vote response.
         try (Strace seen = Strace.record(nodes.process(voter).pid(), "-e", "trace=fsync,sendmsg,writev," + RENAMES)) {
-            handOverPast(voter);
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            transferLeadershipExcluding(voter);
+            await().atMost(WAIT_TIMEOUT).untilAsserted(() -> {
                 List<String> calls = seen.calls();
                 int renamed = IntStream.range(0, calls.size())
                         .filter(i -> isRenameOfVote(calls.get(i)))
@@ -161,25 +166,25 @@ class DiskFaultClusterTest {
         return call.substring(0, call.indexOf(' '));
     }
 
-    private void endsBy(String sick, String calls, String message, String... options) {
-        int before = nodes.log(sick).length();
-        try (Strace fault = Strace.record(nodes.process(sick).pid(), with(options, "-e", "trace=" + calls))) {
+    private void assertExitsOnFault(String faulty, String calls, String message, String... options) {
+        int before = nodes.log(faulty).length();
+        try (Strace fault = Strace.record(nodes.process(faulty).pid(), with(options, "-e", "trace=" + calls))) {
             if (calls.equals("fdatasync")) {
                 register();
             } else {
-                handOverPast(sick);
+                transferLeadershipExcluding(faulty);
             }
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(nodes.log(sick).substring(before))
+            await().atMost(WAIT_TIMEOUT)
+                    .untilAsserted(() -> assertThat(nodes.log(faulty).substring(before))
                             .as(calls)
                             .contains(message)
                             .contains("exit code " + DISK_FAILED));
             assertThat(fault.calls()).as(calls).isNotEmpty();
         }
         // Wait only after strace has detached: while it delays a system call, the process's exit is not visible.
-        assertThat(nodes.awaitExit(sick, PATIENCE)).as(calls).isEqualTo(DISK_FAILED);
+        assertThat(nodes.awaitExit(faulty, WAIT_TIMEOUT)).as(calls).isEqualTo(DISK_FAILED);
         register(); // the other nodes still accept writes
-        nodes.start(sick);
+        nodes.start(faulty);
         observer.awaitReady();
     }
 
@@ -200,7 +205,7 @@ class DiskFaultClusterTest {
     }
 
     /** Causes an election in which the given node only votes, and is neither the old nor the new leader. */
-    private void handOverPast(String voter) {
+    private void transferLeadershipExcluding(String voter) {
         String from = leader();
         String to = nodes.ids().stream()
                 .filter(id -> !id.equals(voter) && !id.equals(from))
@@ -215,7 +220,7 @@ class DiskFaultClusterTest {
     }
 
     private String leader() {
-        return await().atMost(PATIENCE)
+        return await().atMost(WAIT_TIMEOUT)
                 .until(observer::leader, found -> found.isPresent())
                 .orElseThrow();
     }

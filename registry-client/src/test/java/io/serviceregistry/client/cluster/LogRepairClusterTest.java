@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -49,7 +49,7 @@ class LogRepairClusterTest {
     @AfterEach
     void everyNodeHasEveryWrite() {
         observer.awaitReady();
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(nodes.ids())
                         .allSatisfy(id ->
@@ -64,7 +64,7 @@ class LogRepairClusterTest {
     }
 
     @Test
-    void aNodeThatLostItsLastEntryHelpsToElectNoLeaderWithoutIt() throws IOException {
+    void nodeThatLostItsLastEntryDoesNotElectALeaderLackingIt() throws IOException {
         observer.awaitLeader(client, "n1");
         nodes.kill("n3");
         String onlyOnTwoDisks = register();
@@ -79,8 +79,8 @@ class LogRepairClusterTest {
         nodes.start("n2");
         nodes.start("n3");
 
-        await().atMost(PATIENCE).until(() -> observer.status("n3").isPresent());
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT).until(() -> observer.status("n3").isPresent());
+        await().atMost(WAIT_TIMEOUT)
                 .during(ELECTIONS)
                 .untilAsserted(() -> assertThat(observer.status("n2")).hasValueSatisfying(status -> {
                     assertThat(status.repairing()).isTrue();
@@ -100,18 +100,18 @@ class LogRepairClusterTest {
         nodes.kill("n3");
         register();
         nodes.kill("n2");
-        RaftFiles.flip(lastSegment("n2"), positionOf(damaged, lastSegment("n2")));
-        RaftFiles.flip(files("n2").group().resolve("current/raft-meta"), 60);
+        RaftStorageInspector.flipBit(lastSegment("n2"), positionOf(damaged, lastSegment("n2")));
+        RaftStorageInspector.flipBit(files("n2").group().resolve("current/raft-meta"), 60);
         Files.delete(files("n2").group().resolve("current/raft-meta.conf"));
         Files.delete(nodes.dataDirectory("n2").resolve("node.properties"));
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .until(() -> observer.status("n1")
                         .filter(status -> status.header().leaderId().isEmpty())
                         .isPresent());
 
         nodes.start("n2");
 
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .until(() -> observer.status("n2").filter(NodeStatus::ready).isPresent());
         nodes.start("n3");
     }
@@ -141,8 +141,8 @@ class LogRepairClusterTest {
         return id;
     }
 
-    private RaftFiles files(String id) {
-        return new RaftFiles(nodes.dataDirectory(id));
+    private RaftStorageInspector files(String id) {
+        return new RaftStorageInspector(nodes.dataDirectory(id));
     }
 
     private Path lastSegment(String id) {

@@ -11,8 +11,8 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceWatch;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.Site;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -53,7 +53,7 @@ class LostDataClusterTest {
 
     @BeforeAll
     void loseData(@TempDir Path directory) throws Exception {
-        node = NodeProcesses.planned(1, directory, Site.LOOPBACK)
+        node = NodeProcesses.planned(1, directory, NodeEnvironment.LOOPBACK)
                 .withHttp(1)
                 .withSettings(id -> "consul: {enabled: true}\n")
                 .startAndAwait();

@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -47,7 +47,7 @@ class OutageClusterTest {
         nodes = NodeProcesses.started(3, directory);
         observer = new ClusterObserver(nodes);
         client = RegistryClient.builder().addresses(nodes.addresses()).build();
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.ids())
                         .allSatisfy(id -> assertThat(observer.status(id))
                                 .hasValueSatisfying(
@@ -62,18 +62,18 @@ class OutageClusterTest {
     }
 
     @Test
-    void aThousandInstancesOutliveTwoKillsOfTheLeader() {
+    void aThousandInstancesSurviveTwoLeaderKills() {
         List<Registration> registrations = register();
         Map<String, Long> granted = leases(registrations);
         for (int kill = 0; kill < 2; kill++) {
-            String leader = await().atMost(PATIENCE)
+            String leader = await().atMost(WAIT_TIMEOUT)
                     .until(observer::leader, found -> found.isPresent())
                     .orElseThrow();
             nodes.kill(leader);
             // Keep the node down for longer than the TTL, so that renewals must go through the other nodes.
             elapse(TTL.plusSeconds(2));
             nodes.start(leader);
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(observer.status(leader))
                             .hasValueSatisfying(
                                     status -> assertThat(status.ready()).isTrue()));
@@ -84,18 +84,18 @@ class OutageClusterTest {
     }
 
     @Test
-    void anOutageOfTheWholeClusterCostsNoRegistration() {
+    void fullClusterOutageLosesNoRegistration() {
         List<Registration> registrations = register();
         Map<String, Long> granted = leases(registrations);
         InstanceWatch watch = client.watch(WatchQuery.of("payments", "orders"));
-        assertThat(watched(watch.awaitSynced(PATIENCE))).isEqualTo(granted);
+        assertThat(watched(watch.awaitSynced(WAIT_TIMEOUT))).isEqualTo(granted);
         nodes.ids().forEach(nodes::kill);
         elapse(Duration.ofSeconds(20));
         assertThat(watch.state()).isInstanceOf(WatchState.Connecting.class);
         assertThat(watched(watch.current())).as("served from memory").isEqualTo(granted);
         assertThat(watch.age()).hasValueSatisfying(age -> assertThat(age).isGreaterThan(Duration.ofSeconds(15)));
         nodes.ids().forEach(nodes::start);
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.ids())
                         .allSatisfy(id -> assertThat(observer.status(id))
                                 .hasValueSatisfying(
@@ -105,7 +105,7 @@ class OutageClusterTest {
         assertNothingWasLost(granted, registrations);
         InstanceKey late = InstanceKey.of("orders", "late");
         client.register(InstanceSpec.of(late).withLease(LeasePolicy.withoutTtl()));
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(watch.current().find(late))
                         .as("the watch resumes automatically")
                         .isPresent());
@@ -123,7 +123,7 @@ class OutageClusterTest {
                 .mapToObj(i -> client.keepRegistered(InstanceSpec.of(key(i))
                         .withLease(LeasePolicy.ofTtl(TTL).withRemoveAfter(Duration.ofMinutes(5)))))
                 .toList();
-        registrations.forEach(registration -> registration.awaitRegistered(PATIENCE));
+        registrations.forEach(registration -> registration.awaitRegistered(WAIT_TIMEOUT));
         return registrations;
     }
 
@@ -134,7 +134,7 @@ class OutageClusterTest {
     private static Map<String, Long> leases(List<Registration> registrations) {
         Map<String, Long> leases = new TreeMap<>();
         for (Registration registration : registrations) {
-            Registered registered = registration.awaitRegistered(PATIENCE);
+            Registered registered = registration.awaitRegistered(WAIT_TIMEOUT);
             leases.put(registration.spec().key().instanceId(), registered.leaseId());
         }
         return leases;
@@ -156,13 +156,13 @@ class OutageClusterTest {
             assertThat(registration.counters().reRegistrations()).isZero();
             assertThat(registration.counters().recoveries()).isZero();
         });
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
                                 .map(NodeStatus::stateDigest)
                                 .distinct())
                         .as("SameDigestAtSameIndex")
                         .hasSize(1));
-        await().atMost(PATIENCE).untilAsserted(observer::assertNoFalseAlarm);
+        await().atMost(WAIT_TIMEOUT).untilAsserted(observer::assertNoDivergence);
     }
 
     /** Waits for real time to pass, because the clocks of the node processes cannot be advanced. */

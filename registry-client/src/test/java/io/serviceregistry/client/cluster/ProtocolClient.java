@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,12 +65,12 @@ record ProtocolClient(String httpAddress, int dnsPort) {
 
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("http://" + httpAddress + path))
-                .timeout(PATIENCE);
+                .timeout(WAIT_TIMEOUT);
     }
 
     /** Retries on 503, which a node returns during an election. A slow machine can cause one at any time. */
     private static String exchange(HttpRequest.Builder request, int expectedStatus) {
-        HttpResponse<String> response = await().atMost(PATIENCE)
+        HttpResponse<String> response = await().atMost(WAIT_TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .until(
                         () -> HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString()),

@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -54,7 +54,7 @@ class ReplaceMemberClusterTest {
         String wiped = leader();
         wipe(wiped);
         await().pollInterval(Duration.ofMillis(10))
-                .atMost(PATIENCE)
+                .atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.log(wiped)).contains("has joined the cluster"));
         List<String> crashed = List.of(wiped, leader());
         crashed.forEach(nodes::kill);
@@ -65,7 +65,7 @@ class ReplaceMemberClusterTest {
         wipe("n3");
         wipe("n2");
         for (String empty : List.of("n2", "n3")) {
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(nodes.log(empty))
                             .contains("without the disks of n2, n3, cluster.members has no majority"));
             assertThat(nodes.dataDirectory(empty).resolve("membership.properties"))
@@ -88,7 +88,8 @@ class ReplaceMemberClusterTest {
         client = RegistryClient.builder().addresses(nodes.addresses()).build();
         observer.awaitReady();
         writers = CompletableFuture.allOf(startWriter(), startWriter());
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(acknowledged).hasSizeGreaterThan(20));
+        await().atMost(WAIT_TIMEOUT)
+                .untilAsserted(() -> assertThat(acknowledged).hasSizeGreaterThan(20));
     }
 
     private CompletableFuture<Void> startWriter() {
@@ -114,13 +115,13 @@ class ReplaceMemberClusterTest {
     }
 
     private String leader() {
-        return await().atMost(PATIENCE)
+        return await().atMost(WAIT_TIMEOUT)
                 .until(observer::leader, Optional::isPresent)
                 .orElseThrow();
     }
 
     private void assertNoWriteIsLost() {
-        await().atMost(PATIENCE.multipliedBy(2)).ignoreExceptions().untilAsserted(() -> {
+        await().atMost(WAIT_TIMEOUT.multipliedBy(2)).ignoreExceptions().untilAsserted(() -> {
             nodes.ids().stream().filter(id -> !nodes.isRunning(id)).forEach(nodes::start); // like a process supervisor
             assertThat(client.listMembers().members())
                     .filteredOn(member -> member.voter()
@@ -131,7 +132,7 @@ class ReplaceMemberClusterTest {
         writing = false;
         writers.join();
         for (String id : nodes.ids()) {
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_TIMEOUT)
                     .untilAsserted(() -> assertThat(observer.instances(id, "written").stream()
                                     .filter(instance ->
                                             acknowledged.contains(instance.key().instanceId()))

@@ -1,6 +1,6 @@
 package io.serviceregistry.client.cluster;
 
-import static io.serviceregistry.client.cluster.ClusterObserver.PATIENCE;
+import static io.serviceregistry.client.cluster.ClusterObserver.WAIT_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,8 +50,8 @@ class SnapshotClusterTest {
         // Long timeouts, so that a 2 MB burst on freshly started nodes does not fail as indeterminate.
         client = RegistryClient.builder()
                 .addresses(nodes.addresses())
-                .callDeadline(PATIENCE)
-                .attemptTimeout(PATIENCE.dividedBy(2))
+                .callDeadline(WAIT_TIMEOUT)
+                .attemptTimeout(WAIT_TIMEOUT.dividedBy(2))
                 .build();
         awaitReady();
     }
@@ -65,23 +65,23 @@ class SnapshotClusterTest {
 
     @Test
     @LongForm
-    void aNodeThatWasAwayForLongerThanTheLogCatchesUp() {
-        String away = nodes.ids().stream()
+    void nodeCatchesUpFromASnapshotAfterTheLogWasPurged() {
+        String stopped = nodes.ids().stream()
                 .filter(id -> !observer.leader().orElseThrow().equals(id))
                 .findFirst()
                 .orElseThrow();
-        nodes.kill(away);
+        nodes.kill(stopped);
         Map<String, Long> granted = new TreeMap<>();
         long snapshotBefore = 0;
         // Each round writes about one log segment. After a few rounds, the first segments are purged.
         for (int round = 0; round < 5; round++) {
             granted.putAll(register(round));
-            snapshotBefore = awaitSnapshotAfter(snapshotBefore, away);
+            snapshotBefore = awaitSnapshotAfter(snapshotBefore, stopped);
         }
-        nodes.start(away);
+        nodes.start(stopped);
         awaitReady();
         assertSameEverywhere(granted);
-        assertThat(observer.status(away))
+        assertThat(observer.status(stopped))
                 .hasValueSatisfying(status -> assertThat(status.snapshotIndex()).isPositive());
 
         nodes.ids().forEach(nodes::kill);
@@ -91,10 +91,10 @@ class SnapshotClusterTest {
     }
 
     private Map<String, Long> register(int round) {
-        Map<String, CompletableFuture<GrantedLease>> asked = new TreeMap<>();
+        Map<String, CompletableFuture<GrantedLease>> futures = new TreeMap<>();
         for (int i = 0; i < ROUND; i++) {
             InstanceKey key = InstanceKey.of("big", "i%d-%03d".formatted(round, i));
-            asked.put(
+            futures.put(
                     key.instanceId(),
                     client.async()
                             .register(InstanceSpec.of(key)
@@ -102,12 +102,12 @@ class SnapshotClusterTest {
                                     .withLease(LeasePolicy.withoutTtl())));
         }
         Map<String, Long> granted = new TreeMap<>();
-        asked.forEach((id, lease) -> granted.put(id, lease.join().leaseId()));
+        futures.forEach((id, lease) -> granted.put(id, lease.join().leaseId()));
         return granted;
     }
 
     private long awaitSnapshotAfter(long index, String except) {
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(snapshots(except))
                         .allSatisfy(found -> assertThat(found).isGreaterThan(index)));
         return snapshots(except).stream().mapToLong(Long::longValue).max().orElseThrow();
@@ -123,7 +123,7 @@ class SnapshotClusterTest {
     }
 
     private void awaitReady() {
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.ids())
                         .filteredOn(id ->
                                 observer.status(id).filter(NodeStatus::ready).isEmpty())
@@ -137,12 +137,12 @@ class SnapshotClusterTest {
                     .forEach(instance -> found.put(instance.key().instanceId(), instance.leaseId()));
             assertThat(found).as("registrations on " + id).isEqualTo(granted);
         }
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
                                 .map(NodeStatus::stateDigest)
                                 .distinct())
                         .as("SameDigestAtSameIndex")
                         .hasSize(1));
-        await().atMost(PATIENCE).untilAsserted(observer::assertNoFalseAlarm);
+        await().atMost(WAIT_TIMEOUT).untilAsserted(observer::assertNoDivergence);
     }
 }

@@ -12,12 +12,12 @@ import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.WatchQuery;
-import io.serviceregistry.node.config.TlsMode;
-import io.serviceregistry.node.testkit.Authority;
+import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.testkit.LongForm;
-import io.serviceregistry.node.testkit.NodeFiles;
+import io.serviceregistry.node.testkit.NodeTlsFiles;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
+import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
-import io.serviceregistry.testkit.Site;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,23 +40,23 @@ import org.junit.jupiter.api.io.TempDir;
 @LongForm
 @Tag("soak")
 class TlsUnderLoadClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration SOAK_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration CONNECTION_AGE = Duration.ofSeconds(6);
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
     @TempDir
     private Path directory;
 
-    private Authority authority;
+    private TestCertificateAuthority authority;
     private NodeProcesses nodes;
-    private TlsMode mode = TlsMode.OFF;
+    private NodeTlsMode mode = NodeTlsMode.OFF;
 
     @BeforeEach
     void start() throws Exception {
-        authority = new Authority();
+        authority = new TestCertificateAuthority();
         trust(authority);
         renew(authority);
-        nodes = NodeProcesses.planned(NODES.size(), directory, Site.LOOPBACK)
+        nodes = NodeProcesses.planned(NODES.size(), directory, NodeEnvironment.LOOPBACK)
                 .withSettings(id -> files(id).section(mode) + "  reload-every: 500ms\n  connection-age: "
                         + CONNECTION_AGE.toSeconds() + "s\n")
                 .startAndAwait();
@@ -68,35 +68,37 @@ class TlsUnderLoadClusterTest {
     }
 
     @Test
-    void aClusterGoesToTlsChangesItsRootAndGoesBack() throws Exception {
+    void enablesTlsRotatesTheRootAndDisablesTls() throws Exception {
         try (Application plain = new Application("before", client())) {
-            restartAll(TlsMode.ACCEPT, plain);
-            restartAll(TlsMode.PREFER, plain);
+            restartAll(NodeTlsMode.ACCEPT, plain);
+            restartAll(NodeTlsMode.PREFER, plain);
         }
         try (Application secure = new Application(
                 "secure", client().tls(ClientTls.trusting(files("n1").ca())))) {
-            restartAll(TlsMode.REQUIRED, secure);
-            Authority next = new Authority();
+            restartAll(NodeTlsMode.REQUIRED, secure);
+            TestCertificateAuthority next = new TestCertificateAuthority();
             trust(authority, next);
             awaitNewConnections(secure, renew(authority));
             awaitNewConnections(secure, renew(next));
             trust(next);
             awaitNewConnections(secure, renew(next));
-            restartAll(TlsMode.PREFER, secure);
+            restartAll(NodeTlsMode.PREFER, secure);
         }
         try (Application plain = new Application("after", client())) {
-            restartAll(TlsMode.ACCEPT, plain);
-            restartAll(TlsMode.OFF, plain);
+            restartAll(NodeTlsMode.ACCEPT, plain);
+            restartAll(NodeTlsMode.OFF, plain);
         }
     }
 
-    private void restartAll(TlsMode next, Application application) {
+    private void restartAll(NodeTlsMode next, Application application) {
         mode = next;
         for (String id : NODES) {
             nodes.process(id).signal("TERM");
-            assertThat(nodes.awaitExit(id, PATIENCE)).as(() -> nodes.log(id)).isZero();
+            assertThat(nodes.awaitExit(id, SOAK_TIMEOUT))
+                    .as(() -> nodes.log(id))
+                    .isZero();
             nodes.start(id);
-            await().atMost(PATIENCE)
+            await().atMost(SOAK_TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(
                             () -> assertThat(application.status(id).ready()).isTrue());
@@ -104,38 +106,38 @@ class TlsUnderLoadClusterTest {
     }
 
     /** Waits until all nodes have used certificates with the given expiry time for longer than the maximum connection age. */
-    private void awaitNewConnections(Application application, Instant end) {
-        await().atMost(PATIENCE)
+    private void awaitNewConnections(Application application, Instant expiry) {
+        await().atMost(SOAK_TIMEOUT)
                 .during(CONNECTION_AGE.multipliedBy(3).dividedBy(2))
                 .untilAsserted(() -> assertThat(NODES)
                         .allSatisfy(
                                 id -> assertThat(application.status(id).tls().certificateExpiresAt())
-                                        .isEqualTo(end)));
+                                        .isEqualTo(expiry)));
     }
 
     /** Issues new certificates for all nodes, and returns their expiry time. */
-    private Instant renew(Authority issuer) throws Exception {
-        Instant end = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 3_600);
+    private Instant renew(TestCertificateAuthority issuer) throws Exception {
+        Instant expiry = Instant.ofEpochSecond(Instant.now().getEpochSecond() + 3_600);
         for (String id : NODES) {
             files(id)
-                    .use(issuer.issue(
-                            Authority.request("spiffe://test/node/" + id).notAfter(end)));
+                    .use(issuer.issue(TestCertificateAuthority.request("spiffe://test/node/" + id)
+                            .notAfter(expiry)));
         }
-        return end;
+        return expiry;
     }
 
-    private void trust(Authority... roots) throws IOException {
+    private void trust(TestCertificateAuthority... roots) throws IOException {
         for (String id : NODES) {
             files(id).trust(roots);
         }
     }
 
-    private NodeFiles files(String id) {
-        return new NodeFiles(directory, "test", id);
+    private NodeTlsFiles files(String id) {
+        return new NodeTlsFiles(directory, "test", id);
     }
 
     private RegistryClient.Builder client() {
-        return RegistryClient.builder().addresses(nodes.addresses()).callDeadline(PATIENCE);
+        return RegistryClient.builder().addresses(nodes.addresses()).callDeadline(SOAK_TIMEOUT);
     }
 
     /** A workload that renews leases, writes and watches. Closing it asserts that nothing failed or was missed. */
@@ -143,16 +145,16 @@ class TlsUnderLoadClusterTest {
         private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         private final AtomicInteger written = new AtomicInteger();
         private final RegistryClient client;
-        private final List<Registration> kept;
+        private final List<Registration> registrations;
         private final InstanceWatch watch;
         private final Future<?> writes;
 
         Application(String service, RegistryClient.Builder builder) {
             client = builder.build();
-            kept = IntStream.range(0, 100)
+            registrations = IntStream.range(0, 100)
                     .mapToObj(i -> client.keepRegistered(InstanceSpec.of(InstanceKey.of(service, "kept-" + i))))
                     .toList();
-            kept.forEach(each -> each.awaitRegistered(PATIENCE));
+            registrations.forEach(each -> each.awaitRegistered(SOAK_TIMEOUT));
             watch = client.watch(WatchQuery.of(service));
             writes = writer.scheduleWithFixedDelay(
                     () -> client.register(InstanceSpec.of(InstanceKey.of(service, "w-" + written.incrementAndGet()))
@@ -170,15 +172,15 @@ class TlsUnderLoadClusterTest {
         public void close() throws InterruptedException, ExecutionException {
             try (client) {
                 writer.shutdown();
-                assertThat(writer.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                assertThat(writer.awaitTermination(SOAK_TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
                 if (!writes.isCancelled()) {
                     writes.get(); // rethrows the exception of a failed write
                 }
                 assertThat(written).hasPositiveValue();
-                await().atMost(PATIENCE)
-                        .untilAsserted(
-                                () -> assertThat(watch.current().instances()).hasSize(kept.size() + written.get()));
+                await().atMost(SOAK_TIMEOUT)
+                        .untilAsserted(() ->
+                                assertThat(watch.current().instances()).hasSize(registrations.size() + written.get()));
                 assertThat(watch.current().all()).allMatch(instance -> instance.lapses() == 0);
             }
         }

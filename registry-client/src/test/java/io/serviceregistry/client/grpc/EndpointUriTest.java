@@ -12,7 +12,7 @@ class EndpointUriTest {
 
     @ParameterizedTest
     @CsvFileSource(resources = "/endpoints.csv", delimiter = '|', numLinesToSkip = 2)
-    void anAddressIsReadAsTheTableSays(String address, String scheme, @Nullable String host, Integer port) {
+    void parsesEachCaseOfTheSharedTable(String address, String scheme, @Nullable String host, Integer port) {
         assertThat(EndpointUri.read(address))
                 .isEqualTo(host == null ? Optional.empty() : Optional.of(new EndpointUri(scheme, host, port)));
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.client.grpc;
 
-import static io.serviceregistry.client.testkit.Patience.await;
+import static io.serviceregistry.client.testkit.LongAwait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +26,7 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.balance.PanicRule;
 import io.serviceregistry.client.balance.Stage;
-import io.serviceregistry.client.testkit.NamedServer;
+import io.serviceregistry.client.testkit.NameEchoServer;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -60,8 +60,8 @@ class RegistryNameResolverIntegrationTest {
     private static EmbeddedRegistry registry;
     private static RegistryClient client;
 
-    private final NamedServer one = new NamedServer("one");
-    private final NamedServer two = new NamedServer("two");
+    private final NameEchoServer one = new NameEchoServer("one");
+    private final NameEchoServer two = new NameEchoServer("two");
 
     @BeforeAll
     static void startRegistry() {
@@ -82,43 +82,44 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
-    void callsGoRoundTheInstancesThatAreThere() {
+    void callsRotateOverTheRegisteredInstances() {
         register("rounds", "i-1", one.uri());
         ManagedChannel channel = channel(client, "registry:///rounds", ResolverOptions.DEFAULT);
         try {
-            assertThat(NamedServer.who(channel)).isEqualTo("one");
+            assertThat(NameEchoServer.fetchName(channel)).isEqualTo("one");
             GrantedLease second = register("rounds", "i-2", two.uri());
-            await().until(() -> whoAnswers(channel).equals(Set.of("one", "two")));
+            await().until(() -> respondingServers(channel).equals(Set.of("one", "two")));
             client.deregister(InstanceKey.of("rounds", "i-1"));
-            await().until(() -> whoAnswers(channel).equals(Set.of("two")));
+            await().until(() -> respondingServers(channel).equals(Set.of("two")));
             client.update(InstanceUpdate.of(InstanceKey.of("rounds", "i-2"), second.leaseId())
                     .withStatus(ReportedStatus.DOWN));
             register("rounds", "i-1", one.uri());
-            await().until(() -> whoAnswers(channel).equals(Set.of("one")));
+            await().until(() -> respondingServers(channel).equals(Set.of("one")));
         } finally {
             channel.shutdownNow();
         }
     }
 
     @Test
-    void withNoInstanceCallsFailAndSayWhy() {
+    void callsFailWithTheReasonIfThereIsNoInstance() {
         ManagedChannel channel = channel(client, "registry:///nobody", ResolverOptions.DEFAULT);
         try {
-            assertThatThrownBy(() -> NamedServer.who(channel))
+            assertThatThrownBy(() -> NameEchoServer.fetchName(channel))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("no instance of default/nobody can be called: NO_SUCH_SERVICE");
             register("nobody", "i-1", one.uri());
-            await().ignoreExceptions().until(() -> NamedServer.who(channel).equals("one"));
+            await().ignoreExceptions()
+                    .until(() -> NameEchoServer.fetchName(channel).equals("one"));
         } finally {
             channel.shutdownNow();
         }
     }
 
     @Test
-    void aNameThatTheRegistryRefusesIsSaidToBeRefused() {
+    void reportsAnInvalidServiceName() {
         ManagedChannel channel = channel(client, "registry:///no%20such", ResolverOptions.DEFAULT);
         try {
-            assertThatThrownBy(() -> NamedServer.who(channel))
+            assertThatThrownBy(() -> NameEchoServer.fetchName(channel))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("services[0]");
         } finally {
@@ -127,17 +128,17 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
-    void whileTheRegistryWasNeverReachedFixedAddressesServe() {
+    void usesFallbackAddressesUntilTheRegistryIsReached() {
         try (RegistryClient lost =
                 RegistryClient.builder().addresses("127.0.0.1:1").build()) {
             ManagedChannel nowhere = channel(lost, "registry:///rounds", ResolverOptions.DEFAULT);
             ManagedChannel fixed = channel(
                     lost, "registry:///rounds", ResolverOptions.DEFAULT.withView(view -> view.withFallback(one.uri())));
             try {
-                assertThatThrownBy(() -> NamedServer.who(nowhere))
+                assertThatThrownBy(() -> NameEchoServer.fetchName(nowhere))
                         .isInstanceOf(StatusRuntimeException.class)
                         .hasMessageContaining("the registry has not been reached");
-                assertThat(NamedServer.who(fixed)).isEqualTo("one");
+                assertThat(NameEchoServer.fetchName(fixed)).isEqualTo("one");
             } finally {
                 nowhere.shutdownNow();
                 fixed.shutdownNow();
@@ -146,9 +147,10 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
-    void addressesSayWhoWhereAndHowMuch() {
+    void addressesCarryInstanceZoneAndWeight() {
         client.register(spec("weighed", "i-1", one.uri()).withZone("a").withWeight(7));
-        try (Resolved resolved = new Resolved("registry:///default/weighed", ResolverOptions.DEFAULT)) {
+        try (RecordingResolver resolved =
+                new RecordingResolver("registry:///default/weighed", ResolverOptions.DEFAULT)) {
             EquivalentAddressGroup address = resolved.awaitAddresses(1).get(0);
             assertThat(address.getAttributes().get(RegistryAttributes.INSTANCE))
                     .isEqualTo(InstanceKey.of("weighed", "i-1"));
@@ -161,9 +163,10 @@ class RegistryNameResolverIntegrationTest {
     void theZoneIsPreferredAndAnUnhealthyInstanceIsTheLastResort() {
         client.register(spec("zoned", "i-1", one.uri()).withZone("a").withStatus(ReportedStatus.DOWN));
         client.register(spec("zoned", "i-2", two.uri()).withZone("b"));
-        try (Resolved near = new Resolved("registry:///zoned", ResolverOptions.DEFAULT.withZone("a"));
-                Resolved strict =
-                        new Resolved("registry:///zoned", ResolverOptions.DEFAULT.withHealth(PanicRule.never()))) {
+        try (RecordingResolver near =
+                        new RecordingResolver("registry:///zoned", ResolverOptions.DEFAULT.withZone("a"));
+                RecordingResolver strict = new RecordingResolver(
+                        "registry:///zoned", ResolverOptions.DEFAULT.withHealth(PanicRule.never()))) {
             assertThat(ids(near.awaitAddresses(1))).containsExactly("i-2");
             client.register(spec("zoned", "i-1", one.uri()).withZone("a"));
             await().untilAsserted(() -> assertThat(ids(near.latest)).containsExactly("i-1"));
@@ -175,7 +178,7 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
-    void theEndpointIsTheNamedOneOrTheFirstOfTheSchemeOrTheFirst() {
+    void choosesTheEndpointByNameThenSchemeThenPosition() {
         client.register(InstanceSpec.of(InstanceKey.of("endpoints", "i-1"))
                 .withEndpoint("web", "http://127.0.0.1:1")
                 .withEndpoint("", "grpc://127.0.0.1:2")
@@ -186,7 +189,7 @@ class RegistryNameResolverIntegrationTest {
                 .withEndpoint("", "grpc://127.0.0.1:5")
                 .withLease(LeasePolicy.withoutTtl()));
         client.register(spec("endpoints", "i-3", "http://127.0.0.1"));
-        try (Resolved resolved = new Resolved("registry:///endpoints", ResolverOptions.DEFAULT)) {
+        try (RecordingResolver resolved = new RecordingResolver("registry:///endpoints", ResolverOptions.DEFAULT)) {
             assertThat(resolved.awaitAddresses(3))
                     .extracting(group -> group.getAddresses().get(0).toString())
                     .containsExactly("/127.0.0.1:3", "/127.0.0.1:5", "/127.0.0.1:80");
@@ -197,10 +200,11 @@ class RegistryNameResolverIntegrationTest {
     void aHostMayHaveAnUnderscoreAndCapitals() {
         register("stacked", "i-1", "GRPC://Stack_Payment_1:9000");
         register("stacked", "i-2", "HTTPS://[::1]");
-        try (Resolved resolved = new Resolved("registry:///stacked", ResolverOptions.DEFAULT, host -> {
-            assertThat(host).isEqualTo("stack_payment_1");
-            return new InetAddress[] {InetAddress.getLoopbackAddress()};
-        })) {
+        try (RecordingResolver resolved =
+                new RecordingResolver("registry:///stacked", ResolverOptions.DEFAULT, host -> {
+                    assertThat(host).isEqualTo("stack_payment_1");
+                    return new InetAddress[] {InetAddress.getLoopbackAddress()};
+                })) {
             assertThat(resolved.awaitAddresses(2))
                     .extracting(group -> group.getAddresses().get(0))
                     .containsExactly(
@@ -210,11 +214,11 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
-    void whileANameIsLookedUpTheOthersComeAndGo() {
+    void aSlowDnsLookupDoesNotDelayOtherInstances() {
         CountDownLatch found = new CountDownLatch(1);
         register("slow", "i-1", one.uri());
         register("slow", "i-2", "grpc://slow.example:9000");
-        try (Resolved resolved = new Resolved("registry:///slow", ResolverOptions.DEFAULT, host -> {
+        try (RecordingResolver resolved = new RecordingResolver("registry:///slow", ResolverOptions.DEFAULT, host -> {
             awaitUninterrupted(found);
             return new InetAddress[] {InetAddress.getLoopbackAddress()};
         })) {
@@ -230,43 +234,44 @@ class RegistryNameResolverIntegrationTest {
 
     @ParameterizedTest
     @MethodSource("balancings")
-    void whenAnOperatorTakesAServiceOutItsConnectionsAreLeft(Balancing balancing) {
+    void disconnectsIfAnOverrideTakesTheServiceOut(PolicyCase balancing) {
         String service = balancing.service();
         InstanceKey key = InstanceKey.of(service, "i-1");
         register(service, "i-1", one.uri());
         ManagedChannel channel = channel(client, "registry:///" + service, balancing.options(), balancing.settings());
         try {
-            assertThat(NamedServer.who(channel)).isEqualTo("one");
+            assertThat(NameEchoServer.fetchName(channel)).isEqualTo("one");
             client.setOverride(new OverrideRequest(key, EffectiveStatus.OUT_OF_SERVICE, "", ""));
-            await().untilAsserted(() -> assertThatThrownBy(() -> NamedServer.who(channel))
+            await().untilAsserted(() -> assertThatThrownBy(() -> NameEchoServer.fetchName(channel))
                     .hasMessageContaining("no instance of default/" + service + " can be called: ALL_DRAINING"));
             client.clearOverride(key);
-            await().ignoreExceptions().until(() -> NamedServer.who(channel).equals("one"));
+            await().ignoreExceptions()
+                    .until(() -> NameEchoServer.fetchName(channel).equals("one"));
         } finally {
             channel.shutdownNow();
         }
     }
 
     /** A test case with a load balancing policy that is set by the resolver or by the channel. */
-    private record Balancing(String service, ResolverOptions options, Consumer<NettyChannelBuilder> settings) {}
+    private record PolicyCase(String service, ResolverOptions options, Consumer<NettyChannelBuilder> settings) {}
 
-    private static Stream<Balancing> balancings() {
+    private static Stream<PolicyCase> balancings() {
         Map<String, ?> roundRobin = Map.of("loadBalancingConfig", List.of(Map.of("round_robin", Map.of())));
         ResolverOptions byTheChannel = ResolverOptions.DEFAULT.withPolicy("");
         return Stream.of(
-                new Balancing("out-by-resolver", ResolverOptions.DEFAULT, channel -> {}),
-                new Balancing("out-pick-first", ResolverOptions.DEFAULT.withPolicy("pick_first"), channel -> {}),
-                new Balancing("out-by-channel", byTheChannel, channel -> channel.defaultServiceConfig(roundRobin)),
-                new Balancing(
+                new PolicyCase("out-by-resolver", ResolverOptions.DEFAULT, channel -> {}),
+                new PolicyCase("out-pick-first", ResolverOptions.DEFAULT.withPolicy("pick_first"), channel -> {}),
+                new PolicyCase("out-by-channel", byTheChannel, channel -> channel.defaultServiceConfig(roundRobin)),
+                new PolicyCase(
                         "out-by-channel-alone",
                         ResolverOptions.DEFAULT,
                         channel -> channel.defaultServiceConfig(roundRobin).disableServiceConfigLookUp()));
     }
 
     @Test
-    void whoWasRemovedForItsSilenceStaysUntilAnotherIsKnown() {
+    void keepsTheLastExpiredInstanceUntilAnotherRegisters() {
         register("silent", "i-1", one.uri());
-        try (Resolved resolved = new Resolved("registry:///silent", ResolverOptions.DEFAULT);
+        try (RecordingResolver resolved = new RecordingResolver("registry:///silent", ResolverOptions.DEFAULT);
                 ServiceView view = client.view(ViewQuery.of("silent"))) {
             assertThat(ids(resolved.awaitAddresses(1))).containsExactly("i-1");
             client.register(InstanceSpec.of("silent", "i-1", one.uri())
@@ -283,19 +288,19 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
-    void aChannelThatWakesAfterItsClientWasClosedSaysSo() {
+    void anIdleChannelFailsAfterItsClientIsClosed() {
         register("closed", "i-1", one.uri());
         RegistryClient closing =
                 RegistryClient.builder().addresses(registry.address()).build();
         ManagedChannel channel = channel(closing, "registry:///closed", ResolverOptions.DEFAULT);
         try {
-            assertThat(NamedServer.who(channel)).isEqualTo("one");
+            assertThat(NameEchoServer.fetchName(channel)).isEqualTo("one");
             closing.close();
-            assertThat(NamedServer.who(channel))
+            assertThat(NameEchoServer.fetchName(channel))
                     .as("the channel keeps its last addresses")
                     .isEqualTo("one");
             channel.enterIdle(); // as gRPC does after 30 minutes without a call
-            assertThatThrownBy(() -> NamedServer.who(channel))
+            assertThatThrownBy(() -> NameEchoServer.fetchName(channel))
                     .hasMessageStartingWith("UNAVAILABLE: failed to resolve default/closed: client")
                     .hasMessageContaining("closed");
         } finally {
@@ -305,7 +310,7 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
-    void whatTheApplicationAddsMayFail() {
+    void recoversFromExceptionsInApplicationCallbacks() {
         register("defective", "i-1", one.uri());
         AtomicBoolean fails = new AtomicBoolean(true);
         UnaryOperator<ViewQuery> view = query -> query.withSelector(failing(fails, ""));
@@ -314,12 +319,13 @@ class RegistryNameResolverIntegrationTest {
         ManagedChannel byHealth = channel(client, "registry:///defective", ResolverOptions.DEFAULT.withHealth(health));
         try {
             for (ManagedChannel channel : List.of(byQuery, byHealth)) {
-                assertThatThrownBy(() -> NamedServer.who(channel))
+                assertThatThrownBy(() -> NameEchoServer.fetchName(channel))
                         .hasMessage("UNAVAILABLE: failed to resolve default/defective: a defect");
             }
             fails.set(false);
             for (ManagedChannel channel : List.of(byQuery, byHealth)) {
-                await().ignoreExceptions().until(() -> NamedServer.who(channel).equals("one"));
+                await().ignoreExceptions()
+                        .until(() -> NameEchoServer.fetchName(channel).equals("one"));
             }
         } finally {
             byQuery.shutdownNow();
@@ -328,7 +334,7 @@ class RegistryNameResolverIntegrationTest {
     }
 
     @Test
-    void anExecutorThatTakesNoMoreHarmsNoChannel() {
+    void worksIfTheOffloadExecutorRejectsTasks() {
         register("refused", "i-1", one.uri());
         ManagedChannel channel = channel(
                 client,
@@ -338,14 +344,14 @@ class RegistryNameResolverIntegrationTest {
                     throw new RejectedExecutionException("full");
                 }));
         try {
-            assertThat(NamedServer.who(channel)).isEqualTo("one");
+            assertThat(NameEchoServer.fetchName(channel)).isEqualTo("one");
         } finally {
             channel.shutdownNow();
         }
     }
 
     @Test
-    void aChannelGoesOnWithoutAThread() {
+    void worksIfNoThreadCanBeStarted() {
         register("threadless", "i-1", one.uri());
         ManagedChannel channel = channel(
                 client,
@@ -355,7 +361,7 @@ class RegistryNameResolverIntegrationTest {
                     throw new OutOfMemoryError("unable to create native thread");
                 }));
         try {
-            assertThat(NamedServer.who(channel)).isEqualTo("one");
+            assertThat(NameEchoServer.fetchName(channel)).isEqualTo("one");
         } finally {
             channel.shutdownNow();
         }
@@ -372,7 +378,7 @@ class RegistryNameResolverIntegrationTest {
                 "registry:///payment?zone=a",
                 "registry:///payment#x"
             })
-    void aTargetOfAnotherFormIsRefused(String target) {
+    void rejectsMalformedTargets(String target) {
         assertThatThrownBy(() -> RegistryTarget.parse(URI.create(target)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("target: " + target + " (expected: registry:///service or registry:///namespace/service)");
@@ -386,10 +392,10 @@ class RegistryNameResolverIntegrationTest {
         return InstanceSpec.of(service, id, uri).withLease(LeasePolicy.withoutTtl());
     }
 
-    private static Set<String> whoAnswers(ManagedChannel channel) {
+    private static Set<String> respondingServers(ManagedChannel channel) {
         Set<String> names = new TreeSet<>();
         for (int i = 0; i < 10; i++) {
-            names.add(NamedServer.who(channel));
+            names.add(NameEchoServer.fetchName(channel));
         }
         return names;
     }
@@ -435,18 +441,18 @@ class RegistryNameResolverIntegrationTest {
     }
 
     /** Starts a name resolver without a channel, and records its results. */
-    private static final class Resolved extends NameResolver.Listener2 implements AutoCloseable {
+    private static final class RecordingResolver extends NameResolver.Listener2 implements AutoCloseable {
         private final Queue<Throwable> defects = new ConcurrentLinkedQueue<>();
         private final Queue<NameResolver.ResolutionResult> results = new ConcurrentLinkedQueue<>();
         private final ExecutorService offload = Executors.newCachedThreadPool();
         private final NameResolver resolver;
         private volatile List<EquivalentAddressGroup> latest = List.of();
 
-        Resolved(String target, ResolverOptions options) {
+        RecordingResolver(String target, ResolverOptions options) {
             this(target, options, InetAddress::getAllByName);
         }
 
-        Resolved(String target, ResolverOptions options, KnownHosts.LookUp lookUp) {
+        RecordingResolver(String target, ResolverOptions options, AsyncHostCache.DnsLookup lookUp) {
             NameResolver.Args args = NameResolver.Args.newBuilder()
                     .setDefaultPort(0)
                     .setProxyDetector(address -> null)

@@ -2,8 +2,8 @@ package io.serviceregistry.client.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.testkit.Fuzz;
-import io.serviceregistry.node.testkit.Fuzz.NoRefusal;
+import io.serviceregistry.node.testkit.ParserFuzzer;
+import io.serviceregistry.node.testkit.ParserFuzzer.NeverThrown;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TargetsFuzzTest {
     @Test
     void targets() {
-        Fuzz.text(getClass(), "registry:///shop/pay%6Dents", IllegalArgumentException.class, text -> {
+        ParserFuzzer.text(getClass(), "registry:///shop/pay%6Dents", IllegalArgumentException.class, text -> {
             RegistryTarget target = RegistryTarget.parse(URI.create(text));
             assertThat(List.of(target.namespace(), target.service())).allMatch(name -> name.matches("[^/]+"));
         });
@@ -24,10 +24,10 @@ class TargetsFuzzTest {
     @ValueSource(strings = {"https://me@pay_1.example/a%20b?c=d#e", "grpc://[2001:db8::7]:65535"})
     void endpoints(String good) {
         assertThat(EndpointUri.read(good)).isPresent();
-        Fuzz.text(
+        ParserFuzzer.text(
                 getClass(),
                 good,
-                NoRefusal.class,
+                NeverThrown.class,
                 text -> EndpointUri.read(text).ifPresent(uri -> {
                     assertThat(uri.host()).isNotEmpty();
                     assertThat(uri.port()).isBetween(1, 65_535);

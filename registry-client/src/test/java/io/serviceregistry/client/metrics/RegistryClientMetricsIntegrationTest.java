@@ -1,6 +1,6 @@
 package io.serviceregistry.client.metrics;
 
-import static io.serviceregistry.client.testkit.Patience.await;
+import static io.serviceregistry.client.testkit.LongAwait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -39,17 +39,17 @@ import org.junit.jupiter.api.Test;
 /** Tests the Micrometer metrics of a client that is connected to a real registry. */
 class RegistryClientMetricsIntegrationTest {
 
-    private static final Duration LONG = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int METERS = 30;
-    private static final int METERS_OF_A_METHOD = 5;
+    private static final int METERS_PER_METHOD = 5;
 
     private static final EmbeddedRegistry REGISTRY = EmbeddedRegistry.start();
 
     private final RegistryClient client = RegistryClient.builder()
             .name("shop")
             .addresses(REGISTRY.address())
-            .callDeadline(LONG)
-            .attemptTimeout(LONG) // the tests count attempts
+            .callDeadline(TIMEOUT)
+            .attemptTimeout(TIMEOUT) // the tests count attempts
             .build();
     private final MeterRegistry meters = new SimpleMeterRegistry();
     private final RegistryClientMetrics metrics = new RegistryClientMetrics(client, Tags.of("zone", "eu-1"));
@@ -66,12 +66,12 @@ class RegistryClientMetricsIntegrationTest {
     }
 
     @Test
-    void aRegistrationAndItsRenewalsMoveTheMeters() {
+    void countsRegistrationsAndRenewals() {
         metrics.bindTo(meters);
         assertThat(value("registry.client.registrations", "state", "registered"))
                 .isZero();
-        Registration registration = keep("p1");
-        registration.awaitRegistered(LONG);
+        Registration registration = keepRegistered("p1");
+        registration.awaitRegistered(TIMEOUT);
         await().untilAsserted(() -> {
             assertThat(value("registry.client.renewals", "outcome", "renewed")).isGreaterThanOrEqualTo(2);
             assertThat(value("registry.client.renewals.sent")).isGreaterThanOrEqualTo(2);
@@ -92,9 +92,9 @@ class RegistryClientMetricsIntegrationTest {
     }
 
     @Test
-    void aRegistrationThatAnotherTakesOverEndsAsFenced() {
+    void countsAReplacedRegistrationAsFenced() {
         metrics.bindTo(meters);
-        keep("p1").awaitRegistered(LONG);
+        keepRegistered("p1").awaitRegistered(TIMEOUT);
         client.register(spec("p1"));
         await().untilAsserted(() -> assertThat(value("registry.client.registrations.ended", "state", "fenced"))
                 .isEqualTo(1));
@@ -103,9 +103,9 @@ class RegistryClientMetricsIntegrationTest {
     }
 
     @Test
-    void anInstanceThatSomebodyRemovedIsLostAndRegistersAgain() {
+    void countsLostLeasesAndReRegistrations() {
         metrics.bindTo(meters);
-        keep("p1").awaitRegistered(LONG);
+        keepRegistered("p1").awaitRegistered(TIMEOUT);
         client.deregister(InstanceKey.of("payments", "p1"));
         await().untilAsserted(() ->
                 assertThat(value("registry.client.reregistrations")).isEqualTo(1));
@@ -123,18 +123,18 @@ class RegistryClientMetricsIntegrationTest {
     }
 
     @Test
-    void callsThatNobodyAnswersAreRetriedAndFail() {
-        String nobody = "127.0.0.1:" + FreePorts.find(1).get(0);
+    void countsRetriesToAnUnreachableNode() {
+        String unusedAddress = "127.0.0.1:" + FreePorts.find(1).get(0);
         try (RegistryClient lost = RegistryClient.builder()
-                        .addresses(nobody)
+                        .addresses(unusedAddress)
                         .learnMembers(false)
-                        .callDeadline(LONG)
+                        .callDeadline(TIMEOUT)
                         .build();
                 RegistryClientMetrics lostMetrics = new RegistryClientMetrics(lost)) {
             lostMetrics.bindTo(meters);
 
             // A call to a specific node fails after three attempts, not at its deadline.
-            assertThatThrownBy(() -> lost.status(nobody)).isInstanceOf(UnavailableException.class);
+            assertThatThrownBy(() -> lost.status(unusedAddress)).isInstanceOf(UnavailableException.class);
 
             assertThat(calls("Status", "not_applied").count()).isEqualTo(1);
             assertThat(calls("Status", "ok").count()).isZero();
@@ -146,7 +146,7 @@ class RegistryClientMetricsIntegrationTest {
     }
 
     @Test
-    void aViewThatLosesItsRegistryConnectsAndGrowsOld() {
+    void reportsViewStateAndAgeDuringAnOutage() {
         try (EmbeddedRegistry leaving = EmbeddedRegistry.start();
                 RegistryClient client =
                         RegistryClient.builder().addresses(leaving.address()).build();
@@ -156,8 +156,8 @@ class RegistryClientMetricsIntegrationTest {
                 ServiceViewMetrics viewMetrics = new ServiceViewMetrics(client, view)) {
             metrics.bindTo(meters);
             viewMetrics.bindTo(meters);
-            view.awaitSynced(LONG);
-            watch.awaitSynced(LONG);
+            view.awaitSynced(TIMEOUT);
+            watch.awaitSynced(TIMEOUT);
             client.register(spec("p1"));
             await().untilAsserted(() -> assertThat(meters.get("registry.client.view.instances")
                             .tags("service", "payments", "namespace", "default", "healthy", "true")
@@ -199,13 +199,14 @@ class RegistryClientMetricsIntegrationTest {
     }
 
     @Test
-    void everyMetricIsThereAndDescribedAndInTheDocumentation() throws IOException {
+    void everyMetricIsRegisteredDescribedAndDocumented() throws IOException {
         metrics.bindTo(meters);
         try (ServiceView view = client.view(ViewQuery.of("payments"));
                 ServiceViewMetrics viewMetrics = new ServiceViewMetrics(client, view)) {
             viewMetrics.bindTo(meters);
-            Set<String> names =
-                    Arrays.stream(Metric.values()).map(Metric::meter).collect(Collectors.toSet());
+            Set<String> names = Arrays.stream(ClientMetric.values())
+                    .map(ClientMetric::meter)
+                    .collect(Collectors.toSet());
             assertThat(meters.getMeters())
                     .extracting(meter -> meter.getId().getName())
                     .containsAll(names)
@@ -220,28 +221,28 @@ class RegistryClientMetricsIntegrationTest {
                     .allSatisfy(meter -> assertThat(meter.getId().getTag("zone"))
                             .as("the application's own tag")
                             .isEqualTo("eu-1"));
-            List<String> documented = Files.readAllLines(Path.of("../docs/client.md"));
+            List<String> documented = Files.readAllLines(Path.of("../docs/guides/client.md"));
             assertThat(names)
                     .allSatisfy(name -> assertThat(documented).anyMatch(line -> line.contains('`' + name + '`')));
         }
     }
 
     @Test
-    void howManyThereAreDoesNotDependOnWhatTheClientDoes() {
+    void theNumberOfMetersIsFixed() {
         metrics.bindTo(meters);
         int before = meters.getMeters().size();
-        keep("p1").awaitRegistered(LONG);
+        keepRegistered("p1").awaitRegistered(TIMEOUT);
         client.discover(ServiceQuery.of("payments"));
         assertThat(meters.getMeters())
                 .hasSize(before)
-                .hasSize(METERS + METERS_OF_A_METHOD * client.stats().calls().size());
+                .hasSize(METERS + METERS_PER_METHOD * client.stats().calls().size());
         metrics.bindTo(meters);
         client.discover(ServiceQuery.of("payments"));
         assertThat(calls("Discover", "ok").count()).as("bound once").isEqualTo(2);
     }
 
     @Test
-    void whatIsClosedIsGoneAndTheNextOneTakesItsPlace() {
+    void closeRemovesTheMetersAndAllowsRebinding() {
         metrics.bindTo(meters);
         client.discover(ServiceQuery.of("payments"));
         Timer gone = calls("Discover", "ok");
@@ -254,7 +255,7 @@ class RegistryClientMetricsIntegrationTest {
         assertThat(calls("Discover", "ok").count()).isEqualTo(1);
     }
 
-    private Registration keep(String id) {
+    private Registration keepRegistered(String id) {
         return client.keepRegistered(spec(id));
     }
 

@@ -21,7 +21,7 @@ class WithoutMicrometerTest {
     private static final String METRICS = "io.serviceregistry.client.metrics.";
 
     @Test
-    void everyClassButThoseOfMetricsLoads() throws Exception {
+    void loadsEveryClassOutsideTheMetricsPackage() throws Exception {
         List<String> names = classNames();
         assertThat(names).hasSizeGreaterThan(100).contains(RegistryClient.class.getName());
         try (URLClassLoader loader = withoutMicrometer()) {
@@ -50,7 +50,7 @@ class WithoutMicrometerTest {
     }
 
     @Test
-    void thoseOfMetricsDoNotLoadSoMicrometerIsIndeedHidden() throws Exception {
+    void metricsClassesFailToLoadWithoutMicrometer() throws Exception {
         try (URLClassLoader loader = withoutMicrometer()) {
             assertThatThrownBy(() -> Class.forName(RegistryClientMetrics.class.getName(), true, loader))
                     .isInstanceOf(NoClassDefFoundError.class)

@@ -1,11 +1,11 @@
 package io.serviceregistry.client.testkit;
 
-import io.serviceregistry.client.internal.call.Scheduler;
+import io.serviceregistry.client.internal.call.SerialScheduler;
 import java.time.Duration;
 import java.util.PriorityQueue;
 
 /** A scheduler whose virtual clock is advanced by the test. Tasks run in order, each exactly at its due time. */
-public final class ManualScheduler implements Scheduler {
+public final class ManualScheduler implements SerialScheduler {
 
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private long nowNanos;
@@ -59,7 +59,7 @@ public final class ManualScheduler implements Scheduler {
         nowNanos = target;
     }
 
-    public int waiting() {
+    public int pendingTasks() {
         return tasks.size();
     }
 }

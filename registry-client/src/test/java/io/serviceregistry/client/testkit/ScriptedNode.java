@@ -50,14 +50,14 @@ import org.jspecify.annotations.Nullable;
 public final class ScriptedNode implements AutoCloseable {
 
     /** A script result that makes the node send no response, like a suspended process. */
-    public static final Object SILENCE = new Object();
+    public static final Object NO_RESPONSE = new Object();
 
     private static final AtomicLong LEASES = new AtomicLong();
 
     private final String id;
     private final List<Object> received = new CopyOnWriteArrayList<>();
     private final AtomicLong keepAliveStreams = new AtomicLong();
-    private volatile Function<Object, Object> script = this::obey;
+    private volatile Function<Object, Object> script = this::defaultResponse;
     private volatile @Nullable ResponseHeader header;
     private volatile List<Member> members = List.of();
     private final UnaryOperator<NettyServerBuilder> settings;
@@ -69,8 +69,8 @@ public final class ScriptedNode implements AutoCloseable {
     }
 
     /** Starts a node that allows the given number of concurrent calls and streams per connection. */
-    public ScriptedNode(String id, int mostCallsPerConnection) {
-        this(id, builder -> builder.maxConcurrentCallsPerConnection(mostCallsPerConnection));
+    public ScriptedNode(String id, int maxCallsPerConnection) {
+        this(id, builder -> builder.maxConcurrentCallsPerConnection(maxCallsPerConnection));
     }
 
     /** Starts a node with custom gRPC server settings. */
@@ -84,7 +84,7 @@ public final class ScriptedNode implements AutoCloseable {
         return "localhost:" + port;
     }
 
-    /** Sets the function that maps each request to a response, a StatusRuntimeException or {@link #SILENCE}. */
+    /** Sets the function that maps each request to a response, a StatusRuntimeException or {@link #NO_RESPONSE}. */
     public void script(Function<Object, Object> newScript) {
         script = newScript;
     }
@@ -106,7 +106,7 @@ public final class ScriptedNode implements AutoCloseable {
 
     /** Stops responding to all requests. */
     public void hang() {
-        script(request -> SILENCE);
+        script(request -> NO_RESPONSE);
     }
 
     /** Returns the requests of the given type that were received so far. */
@@ -120,34 +120,37 @@ public final class ScriptedNode implements AutoCloseable {
     }
 
     /** Returns the response of a healthy node to a request. */
-    public Object obey(Object request) {
-        ResponseHeader says = header == null ? Wire.leader(id, address(), 10) : header;
+    public Object defaultResponse(Object request) {
+        ResponseHeader responseHeader = header == null ? TestResponses.leader(id, address(), 10) : header;
         if (request instanceof RegisterRequest register) {
             return RegisterResponse.newBuilder()
-                    .setHeader(says)
+                    .setHeader(responseHeader)
                     .setLeaseId(LEASES.incrementAndGet())
                     .setTtlMillis(register.getInstance().getLease().getTtlMillis())
                     .build();
         } else if (request instanceof DeregisterRequest) {
-            return DeregisterResponse.newBuilder().setHeader(says).build();
+            return DeregisterResponse.newBuilder().setHeader(responseHeader).build();
         } else if (request instanceof DiscoverRequest) {
-            return DiscoverResponse.newBuilder().setHeader(says).build();
+            return DiscoverResponse.newBuilder().setHeader(responseHeader).build();
         } else if (request instanceof StatusRequest) {
-            return StatusResponse.newBuilder().setHeader(says).setReady(true).build();
+            return StatusResponse.newBuilder()
+                    .setHeader(responseHeader)
+                    .setReady(true)
+                    .build();
         } else if (request instanceof ListMembersRequest) {
             return ListMembersResponse.newBuilder()
-                    .setHeader(says)
+                    .setHeader(responseHeader)
                     .addAllMembers(members)
                     .build();
         } else if (request instanceof ListServicesRequest) {
-            return ListServicesResponse.newBuilder().setHeader(says).build();
+            return ListServicesResponse.newBuilder().setHeader(responseHeader).build();
         } else if (request instanceof WatchRequest) {
             return WatchResponse.newBuilder()
-                    .setSynced(WatchSynced.newBuilder().setHeader(says))
+                    .setSynced(WatchSynced.newBuilder().setHeader(responseHeader))
                     .build();
         } else if (request instanceof KeepAliveRequest renewals) {
             return KeepAliveResponse.newBuilder()
-                    .setHeader(says)
+                    .setHeader(responseHeader)
                     .setCorrelationId(renewals.getCorrelationId())
                     .build();
         }
@@ -179,9 +182,9 @@ public final class ScriptedNode implements AutoCloseable {
         try {
             return settings.apply(NettyServerBuilder.forAddress(new InetSocketAddress("localhost", port)))
                     .directExecutor()
-                    .addService(new Registrations())
-                    .addService(new Discoveries())
-                    .addService(new Admin())
+                    .addService(new FakeRegistrationService())
+                    .addService(new FakeDiscoveryService())
+                    .addService(new FakeAdminService())
                     .build()
                     .start();
         } catch (IOException e) {
@@ -190,37 +193,37 @@ public final class ScriptedNode implements AutoCloseable {
     }
 
     @SuppressWarnings("unchecked") // the script returns the right response type
-    private <R> void reply(Object request, StreamObserver<R> answers, boolean last) {
+    private <R> void reply(Object request, StreamObserver<R> responses, boolean last) {
         received.add(request);
         Object reply = script.apply(request);
         if (reply instanceof StatusRuntimeException error) {
-            answers.onError(error);
-        } else if (reply != SILENCE) {
-            answers.onNext((R) reply);
+            responses.onError(error);
+        } else if (reply != NO_RESPONSE) {
+            responses.onNext((R) reply);
             if (last) {
-                answers.onCompleted();
+                responses.onCompleted();
             }
         }
     }
 
-    private final class Registrations extends RegistrationServiceGrpc.RegistrationServiceImplBase {
+    private final class FakeRegistrationService extends RegistrationServiceGrpc.RegistrationServiceImplBase {
         @Override
-        public void register(RegisterRequest request, StreamObserver<RegisterResponse> answers) {
-            reply(request, answers, true);
+        public void register(RegisterRequest request, StreamObserver<RegisterResponse> responses) {
+            reply(request, responses, true);
         }
 
         @Override
-        public void deregister(DeregisterRequest request, StreamObserver<DeregisterResponse> answers) {
-            reply(request, answers, true);
+        public void deregister(DeregisterRequest request, StreamObserver<DeregisterResponse> responses) {
+            reply(request, responses, true);
         }
 
         @Override
-        public StreamObserver<KeepAliveRequest> keepAlive(StreamObserver<KeepAliveResponse> answers) {
+        public StreamObserver<KeepAliveRequest> keepAlive(StreamObserver<KeepAliveResponse> responses) {
             keepAliveStreams.incrementAndGet();
             return new StreamObserver<>() {
                 @Override
                 public void onNext(KeepAliveRequest request) {
-                    reply(request, answers, false);
+                    reply(request, responses, false);
                 }
 
                 @Override
@@ -228,43 +231,43 @@ public final class ScriptedNode implements AutoCloseable {
 
                 @Override
                 public void onCompleted() {
-                    answers.onCompleted();
+                    responses.onCompleted();
                 }
             };
         }
     }
 
-    private final class Discoveries extends DiscoveryServiceGrpc.DiscoveryServiceImplBase {
+    private final class FakeDiscoveryService extends DiscoveryServiceGrpc.DiscoveryServiceImplBase {
         @Override
-        public void watch(WatchRequest request, StreamObserver<WatchResponse> answers) {
-            reply(request, answers, false);
+        public void watch(WatchRequest request, StreamObserver<WatchResponse> responses) {
+            reply(request, responses, false);
         }
 
         @Override
-        public void discover(DiscoverRequest request, StreamObserver<DiscoverResponse> answers) {
-            reply(request, answers, true);
+        public void discover(DiscoverRequest request, StreamObserver<DiscoverResponse> responses) {
+            reply(request, responses, true);
         }
 
         @Override
-        public void getInstance(GetInstanceRequest request, StreamObserver<GetInstanceResponse> answers) {
-            reply(request, answers, true);
+        public void getInstance(GetInstanceRequest request, StreamObserver<GetInstanceResponse> responses) {
+            reply(request, responses, true);
         }
 
         @Override
-        public void listServices(ListServicesRequest request, StreamObserver<ListServicesResponse> answers) {
-            reply(request, answers, true);
+        public void listServices(ListServicesRequest request, StreamObserver<ListServicesResponse> responses) {
+            reply(request, responses, true);
         }
     }
 
-    private final class Admin extends AdminServiceGrpc.AdminServiceImplBase {
+    private final class FakeAdminService extends AdminServiceGrpc.AdminServiceImplBase {
         @Override
-        public void status(StatusRequest request, StreamObserver<StatusResponse> answers) {
-            reply(request, answers, true);
+        public void status(StatusRequest request, StreamObserver<StatusResponse> responses) {
+            reply(request, responses, true);
         }
 
         @Override
-        public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> answers) {
-            reply(request, answers, true);
+        public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> responses) {
+            reply(request, responses, true);
         }
     }
 }

@@ -43,7 +43,7 @@ class PagesInABrowser {
     @TempDir
     private static Path directory;
 
-    private static NodesInOneJvm nodes;
+    private static InProcessCluster nodes;
     private static Chromium chromium;
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -51,7 +51,7 @@ class PagesInABrowser {
     @BeforeAll
     static void start() throws Exception {
         PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE.toMillis());
-        nodes = new NodesInOneJvm(3, directory, SETTINGS);
+        nodes = new InProcessCluster(3, directory, SETTINGS);
         chromium = new Chromium();
         awaitReady();
     }

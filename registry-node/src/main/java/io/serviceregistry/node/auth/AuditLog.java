@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.node.config.AuditConfig;
-import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.config.section.AuditConfig;
+import io.serviceregistry.node.core.access.CallerIdentity;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.time.Clock;
@@ -39,10 +39,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditLog {
     /** Maximum number of queued audit lines: a few seconds' worth at the highest request rates. */
-    static final int MAX_WAITING = 100_000;
+    static final int MAX_QUEUED = 100_000;
 
     /** Maximum number of denied requests logged per flush. The rest are only counted, so they cannot rotate changes out of the file. */
-    static final int MAX_REFUSALS = 20;
+    static final int MAX_DENIALS = 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
@@ -51,12 +51,13 @@ public final class AuditLog {
         static final ObjectWriter WRITER = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
     }
 
-    private record Line(long wallMillis, Identity caller, String what, String outcome, OptionalLong revision) {}
+    private record Line(
+            long wallMillis, CallerIdentity caller, String description, String outcome, OptionalLong revision) {}
 
     private final AuditConfig config;
     private final Clock clock;
-    private final BlockingQueue<Line> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
-    private final AtomicLong refusals = new AtomicLong();
+    private final BlockingQueue<Line> queue = new LinkedBlockingQueue<>(MAX_QUEUED);
+    private final AtomicLong denials = new AtomicLong();
     private final LongAdder lost = new LongAdder();
     private boolean failing;
 
@@ -68,7 +69,7 @@ public final class AuditLog {
                 write(List.of());
             }
         } catch (IOException e) {
-            throw new StartException(ExitCode.CONFIG, why(e));
+            throw new StartException(ExitCode.CONFIG, errorMessage(e));
         }
     }
 
@@ -78,16 +79,16 @@ public final class AuditLog {
     }
 
     /** Queues an audit line with the outcome of a request. */
-    public void add(Identity caller, String what, String outcome, OptionalLong revision) {
-        if (!waiting.offer(new Line(clock.wallMillis(), caller, what, outcome, revision))) {
+    public void add(CallerIdentity caller, String description, String outcome, OptionalLong revision) {
+        if (!queue.offer(new Line(clock.wallMillis(), caller, description, outcome, revision))) {
             lost.increment();
         }
     }
 
     /** Queues an audit line for a request that was denied or could not be authorized. */
-    public void addRefusal(Identity caller, String what, String outcome) {
-        if (refusals.incrementAndGet() <= MAX_REFUSALS) {
-            add(caller, what, outcome, OptionalLong.empty());
+    public void addDenial(CallerIdentity caller, String description, String outcome) {
+        if (denials.incrementAndGet() <= MAX_DENIALS) {
+            add(caller, description, outcome, OptionalLong.empty());
         }
     }
 
@@ -98,12 +99,12 @@ public final class AuditLog {
 
     /** Writes the queued lines to the file. Blocks on disk I/O. */
     public synchronized void flush() {
-        long more = refusals.getAndSet(0) - MAX_REFUSALS;
+        long more = denials.getAndSet(0) - MAX_DENIALS;
         if (more > 0) {
-            add(Identity.anonymous(""), more + " more calls of any caller", "REFUSED", OptionalLong.empty());
+            add(CallerIdentity.anonymous(""), more + " more calls of any caller", "REFUSED", OptionalLong.empty());
         }
         List<Line> lines = new ArrayList<>();
-        if (waiting.drainTo(lines) == 0) {
+        if (queue.drainTo(lines) == 0) {
             return;
         }
         try {
@@ -112,7 +113,7 @@ public final class AuditLog {
         } catch (IOException e) {
             lost.add(lines.size());
             if (!failing) {
-                LOG.warn("{}; audit lines are dropped until the file is writable", why(e));
+                LOG.warn("{}; audit lines are dropped until the file is writable", errorMessage(e));
             }
             failing = true;
         }
@@ -148,13 +149,13 @@ public final class AuditLog {
                 .put("time", Instant.ofEpochMilli(line.wallMillis()).toString())
                 .put("who", line.caller().toString())
                 .put("from", line.caller().address())
-                .put("what", line.what())
+                .put("what", line.description())
                 .put("outcome", line.outcome());
         line.revision().ifPresent(revision -> json.put("revision", revision));
         return Json.WRITER.writeValueAsString(json);
     }
 
-    private String why(IOException e) {
+    private String errorMessage(IOException e) {
         return AuditConfig.FILE + ": " + config.file() + " cannot be written (" + e + ')';
     }
 }

@@ -2,8 +2,8 @@ package io.serviceregistry.node.backup;
 
 import io.serviceregistry.node.backup.BackupSeries.Entry;
 import io.serviceregistry.node.codec.BackupFile;
-import io.serviceregistry.node.codec.BackupOrigin;
-import io.serviceregistry.node.codec.ForcedInSteps;
+import io.serviceregistry.node.codec.BackupMetadata;
+import io.serviceregistry.node.codec.PeriodicFsyncStream;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -54,7 +54,7 @@ public record BackupDirectory(Path path, BackupSeries series, Path dataDir, long
      * @param stillTrusted checked last; if it is false, the backup is discarded
      * @return the new file
      */
-    Path write(CatalogView view, BackupOrigin origin, BooleanSupplier stillTrusted) throws IOException {
+    Path write(CatalogView view, BackupMetadata origin, BooleanSupplier stillTrusted) throws IOException {
         if (!Files.isDirectory(path)) {
             Files.createDirectories(path, permissions("rwx------"));
         }
@@ -80,17 +80,19 @@ public record BackupDirectory(Path path, BackupSeries series, Path dataDir, long
         return target;
     }
 
-    private void writeContent(Path file, CatalogView view, BackupOrigin origin) throws IOException {
+    private void writeContent(Path file, CatalogView view, BackupMetadata origin) throws IOException {
         requireSpace(0);
         try (FileChannel channel = FileChannel.open(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), permissions("rw-------"))) {
-            ForcedInSteps.Forcing step = () -> {
+            PeriodicFsyncStream.Syncable step = () -> {
                 channel.force(true);
                 requireSpace(channel.size());
             };
             BackupFile.write(
-                    view, origin, new BufferedOutputStream(new ForcedInSteps(Channels.newOutputStream(channel), step)));
-            step.force();
+                    view,
+                    origin,
+                    new BufferedOutputStream(new PeriodicFsyncStream(Channels.newOutputStream(channel), step)));
+            step.fsync();
         }
     }
 

@@ -23,7 +23,7 @@ public final class BackupSeries {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final Pattern SUFFIX = Pattern.compile("(\\d{8}T\\d{6}Z)\\+(\\d{1,18})\\+(\\d{1,9})\\.backup");
-    private static final int FOUNDING_DIGITS = 8;
+    private static final int BOOTSTRAP_ID_DIGITS = 8;
 
     private final String prefix;
 
@@ -31,9 +31,9 @@ public final class BackupSeries {
     record Entry(String fileName, Instant takenAt, long logIndex, int instances) {}
 
     /** Creates the backup series of a node, given the data directory id (incarnation) of each node that bootstrapped the cluster. */
-    public BackupSeries(String clusterId, String nodeId, SortedMap<String, String> founders) {
-        UUID founding = UUID.nameUUIDFromBytes(founders.toString().getBytes(StandardCharsets.UTF_8));
-        this.prefix = clusterId + '+' + nodeId + '+' + founding.toString().substring(0, FOUNDING_DIGITS) + '+';
+    public BackupSeries(String clusterId, String nodeId, SortedMap<String, String> bootstrapNodes) {
+        UUID bootstrapId = UUID.nameUUIDFromBytes(bootstrapNodes.toString().getBytes(StandardCharsets.UTF_8));
+        this.prefix = clusterId + '+' + nodeId + '+' + bootstrapId.toString().substring(0, BOOTSTRAP_ID_DIGITS) + '+';
     }
 
     String fileName(Instant takenAt, long logIndex, int instances) {

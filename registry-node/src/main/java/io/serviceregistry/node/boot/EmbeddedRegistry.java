@@ -1,8 +1,9 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.boot.logging.EmbeddedLogLevels;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EmbeddedRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedRegistry.class);
-    private static final Duration READY_WITHIN = Duration.ofSeconds(30);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration READY_POLL = Duration.ofMillis(10);
     private static final int PORTS = 3;
 
@@ -47,12 +48,12 @@ public final class EmbeddedRegistry implements AutoCloseable {
     private static final int ATTEMPTS = 5;
 
     private final Node node;
-    private final Address address;
-    private final EmbeddedFaults faults;
+    private final HostPort address;
+    private final EmbeddedFaultHandler faults;
     private final @Nullable Path temporary;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private EmbeddedRegistry(Node node, Address address, EmbeddedFaults faults, @Nullable Path temporary) {
+    private EmbeddedRegistry(Node node, HostPort address, EmbeddedFaultHandler faults, @Nullable Path temporary) {
         this.node = node;
         this.address = address;
         this.faults = faults;
@@ -83,7 +84,7 @@ public final class EmbeddedRegistry implements AutoCloseable {
     }
 
     private static EmbeddedRegistry start(Path directory, @Nullable Path temporary) {
-        EmbeddedLog.quieten();
+        EmbeddedLogLevels.applyDefaults();
         StartException last = null;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try {
@@ -100,9 +101,9 @@ public final class EmbeddedRegistry implements AutoCloseable {
 
     private static EmbeddedRegistry startOnce(Path directory, @Nullable Path temporary) throws StartException {
         NodeConfig config = NodeConfigLoader.parse(yaml(directory, FreePorts.find(PORTS)), Map.of());
-        EmbeddedFaults faults = new EmbeddedFaults();
+        EmbeddedFaultHandler faults = new EmbeddedFaultHandler();
         Node node = Node.start(config, faults);
-        faults.onFirst(() -> {
+        faults.onFirstFault(() -> {
             var unused = node.stop();
         });
         EmbeddedRegistry registry = new EmbeddedRegistry(node, config.self().grpc(), faults, temporary);
@@ -117,13 +118,13 @@ public final class EmbeddedRegistry implements AutoCloseable {
 
     /** Returns the gRPC address for clients, as "host:port". */
     public String address() {
-        EmbeddedLog.quieten(); // Spring Boot may have reset the log levels since the registry started.
+        EmbeddedLogLevels.applyDefaults(); // Spring Boot may have reset the log levels since the registry started.
         return address.toString();
     }
 
     /** Returns the fatal error that stopped the registry, or empty if there was none. */
     public Optional<String> fault() {
-        return faults.first();
+        return faults.firstFault();
     }
 
     /** Stops the registry. Further calls have no effect. */
@@ -132,8 +133,8 @@ public final class EmbeddedRegistry implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        EmbeddedLog.quieten();
-        node.stop().ifPresent(hanging -> LOG.warn("The embedded registry did not stop in time: {}", hanging));
+        EmbeddedLogLevels.applyDefaults();
+        node.stop().ifPresent(problem -> LOG.warn("The embedded registry did not stop in time: {}", problem));
         if (temporary != null) {
             delete(temporary);
         }
@@ -144,10 +145,10 @@ public final class EmbeddedRegistry implements AutoCloseable {
         long startNanos = clock.monotonicNanos();
         // The feature level is raised a few ticks after the election, and the first request may need the newest level.
         while (!node.isReady() || node.featureLevel() < FeatureLevel.NEWEST) {
-            if (clock.monotonicNanos() - startNanos > READY_WITHIN.toNanos()
+            if (clock.monotonicNanos() - startNanos > READY_TIMEOUT.toNanos()
                     || Thread.currentThread().isInterrupted()) {
-                throw new IllegalStateException("the embedded registry is not ready after " + READY_WITHIN
-                        + faults.first().map(fault -> ": " + fault).orElse(""));
+                throw new IllegalStateException("the embedded registry is not ready after " + READY_TIMEOUT
+                        + faults.firstFault().map(fault -> ": " + fault).orElse(""));
             }
             LockSupport.parkNanos(READY_POLL.toNanos());
         }

@@ -24,28 +24,28 @@ import java.util.stream.IntStream;
  * reserves a block of ports by listening on its first port, and allocates the others.
  */
 public final class FreePorts {
-    private static final Path RANGE_OF_THE_KERNEL = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
-    private static final int USUAL_BEGIN_OF_RANGE = 32_768;
+    private static final Path EPHEMERAL_RANGE_FILE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
+    private static final int DEFAULT_EPHEMERAL_START = 32_768;
     private static final int LOWEST = 10_240;
     private static final int BLOCK = 64;
-    private static final int ENOUGH = 32 * BLOCK;
+    private static final int MIN_PORTS = 32 * BLOCK;
 
     /** The sockets that reserve this process's port blocks. They stay open until the process exits. */
-    private static final List<ServerSocket> HELD = new ArrayList<>();
+    private static final List<ServerSocket> RESERVATIONS = new ArrayList<>();
 
-    private static final Deque<Integer> LEFT = new ArrayDeque<>();
+    private static final Deque<Integer> UNUSED = new ArrayDeque<>();
 
     private FreePorts() {}
 
     /** Returns {@code count} distinct ports that are free now. */
     public static List<Integer> find(int count) {
         List<Integer> found = new ArrayList<>();
-        synchronized (HELD) {
+        synchronized (RESERVATIONS) {
             while (found.size() < count) {
-                if (LEFT.isEmpty()) {
-                    takeBlock();
+                if (UNUSED.isEmpty()) {
+                    reserveBlock();
                 }
-                int port = LEFT.remove();
+                int port = UNUSED.remove();
                 if (isFree(port)) {
                     found.add(port);
                 }
@@ -54,16 +54,16 @@ public final class FreePorts {
         return found;
     }
 
-    private static void takeBlock() {
+    private static void reserveBlock() {
         int end = end();
         int blocks = (end - LOWEST) / BLOCK;
         int first = (int) (ProcessHandle.current().pid() % blocks); // spreads processes over the port range
-        for (int looked = 0; looked < blocks; looked++) {
-            int begin = LOWEST + (first + looked) % blocks * BLOCK;
-            Optional<ServerSocket> hold = listen(begin);
-            if (hold.isPresent()) {
-                HELD.add(hold.get());
-                IntStream.range(begin + 1, begin + BLOCK).forEach(LEFT::add);
+        for (int i = 0; i < blocks; i++) {
+            int start = LOWEST + (first + i) % blocks * BLOCK;
+            Optional<ServerSocket> reservation = listen(start);
+            if (reservation.isPresent()) {
+                RESERVATIONS.add(reservation.get());
+                IntStream.range(start + 1, start + BLOCK).forEach(UNUSED::add);
                 return;
             }
         }
@@ -71,7 +71,7 @@ public final class FreePorts {
     }
 
     /** Returns the first port of the block that contains {@code port}. A socket on the first port reserves the block. */
-    static int holderOf(int port) {
+    static int blockStart(int port) {
         return port - (port - LOWEST) % BLOCK;
     }
 
@@ -99,13 +99,13 @@ public final class FreePorts {
 
     /** Returns the start of the ephemeral port range, or 65536 if too few ports are below that range. */
     private static int end() {
-        int begin = USUAL_BEGIN_OF_RANGE;
+        int start = DEFAULT_EPHEMERAL_START;
         // This /proc file returns its content to the first read only, so it must be read in one call.
-        try (BufferedReader range = Files.newBufferedReader(RANGE_OF_THE_KERNEL)) {
-            begin = Integer.parseInt(String.valueOf(range.readLine()).split("\\s+")[0]);
+        try (BufferedReader range = Files.newBufferedReader(EPHEMERAL_RANGE_FILE)) {
+            start = Integer.parseInt(String.valueOf(range.readLine()).split("\\s+")[0]);
         } catch (IOException | NumberFormatException e) {
             // Not Linux, or the file is unreadable: assume the default range.
         }
-        return begin < LOWEST + ENOUGH ? 1 << 16 : begin;
+        return start < LOWEST + MIN_PORTS ? 1 << 16 : start;
     }
 }

@@ -1,9 +1,11 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.config.ConfigException;
+import io.serviceregistry.node.boot.logging.LoggingConfigurator;
+import io.serviceregistry.node.boot.threads.FatalExceptionHandler;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
-import io.serviceregistry.node.directory.Recovery;
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.datadir.ClusterRecovery;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
@@ -24,10 +26,10 @@ public final class Main {
     /** Runs an offline command, or starts the node and runs until the process receives a termination signal. */
     public static void main(String[] args) throws InterruptedException {
         try {
-            Arguments arguments = Arguments.parse(args);
+            NodeArguments arguments = NodeArguments.parse(args);
             switch (arguments.mode()) {
-                case VERSION -> System.out.println(Version.CURRENT);
-                case HELP -> System.out.println(Arguments.USAGE);
+                case VERSION -> System.out.println(NodeVersion.CURRENT);
+                case HELP -> System.out.println(NodeArguments.USAGE);
                 case EXPORT_LOG -> new OfflineCommands(load(arguments), arguments).exportLog();
                 case SALVAGE -> new OfflineCommands(load(arguments), arguments).salvage();
                 case RESTORE, RECOVER -> {
@@ -43,18 +45,18 @@ public final class Main {
                 }
             }
         } catch (ConfigException e) {
-            end(ExitCode.CONFIG, String.valueOf(e.getMessage()));
+            exit(ExitCode.CONFIG, String.valueOf(e.getMessage()));
         } catch (StartException e) {
-            end(e.exitCode(), String.valueOf(e.getMessage()));
+            exit(e.exitCode(), String.valueOf(e.getMessage()));
         } catch (InvalidPathException e) {
-            end(
+            exit(
                     ExitCode.USAGE,
                     e.getInput() + ": invalid file name (for non-ASCII names, start Java with LC_ALL=C.UTF-8)");
         }
     }
 
     /** Loads the configuration. The result also depends on the data directory, which stores the id of a recovered cluster. */
-    private static NodeConfig load(Arguments arguments) {
+    private static NodeConfig load(NodeArguments arguments) {
         return NodeConfigLoader.load(Path.of(arguments.config()), System.getenv());
     }
 
@@ -69,11 +71,11 @@ public final class Main {
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
     }
 
-    private static void run(Arguments arguments) throws StartException, InterruptedException {
+    private static void run(NodeArguments arguments) throws StartException, InterruptedException {
         NodeConfig config = load(arguments);
-        LogSetup.apply(config.log());
+        LoggingConfigurator.apply(config.log());
         FaultHandler faults = new HaltingFaultHandler(kind -> ExitCode.of(kind).number());
-        UncaughtExceptions uncaught = new UncaughtExceptions(faults);
+        FatalExceptionHandler uncaught = new FatalExceptionHandler(faults);
         Thread.setDefaultUncaughtExceptionHandler(uncaught);
         CompletableFuture<Node> started = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(started, faults, uncaught), "stop"));
@@ -83,25 +85,25 @@ public final class Main {
             if (!(e.getCause() instanceof RecoveredClusterException recovered)) {
                 throw e;
             }
-            Recovery.adopt(config, recovered.clusterId());
+            ClusterRecovery.adopt(config, recovered.clusterId());
             started.complete(Node.start(load(arguments), faults));
         }
         new CountDownLatch(1).await(); // blocks until a signal terminates the process
     }
 
     /** The shutdown hook. Stops the node gracefully, unless the node is still starting or waiting to join the cluster. */
-    private static void stop(CompletableFuture<Node> started, FaultHandler faults, UncaughtExceptions uncaught) {
-        uncaught.stopping();
-        Optional<String> left = started.isDone() ? started.join().stop() : Optional.empty();
-        left.ifPresent(hanging -> faults.onFault(
+    private static void stop(CompletableFuture<Node> started, FaultHandler faults, FatalExceptionHandler uncaught) {
+        uncaught.shuttingDown();
+        Optional<String> timedOut = started.isDone() ? started.join().stop() : Optional.empty();
+        timedOut.ifPresent(step -> faults.onFault(
                 FaultKind.STOP_TIMEOUT,
-                "graceful shutdown failed: " + hanging + " (acknowledged writes are on disk)",
+                "graceful shutdown failed: " + step + " (acknowledged writes are on disk)",
                 null));
         // The JVM would otherwise exit with 128 plus the signal number, as if it had been killed.
         Runtime.getRuntime().halt(ExitCode.OK.number());
     }
 
-    private static void end(ExitCode code, String message) {
+    private static void exit(ExitCode code, String message) {
         // Writes UTF-8 in any locale: System.err may replace non-ASCII characters with question marks.
         PrintStream error = new PrintStream(System.err, true, StandardCharsets.UTF_8);
         error.println("registry-node: " + message);

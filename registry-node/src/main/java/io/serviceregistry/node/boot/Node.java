@@ -1,74 +1,76 @@
 package io.serviceregistry.node.boot;
 
-import io.serviceregistry.node.agreement.Divergence;
-import io.serviceregistry.node.agreement.Quarantine;
-import io.serviceregistry.node.auth.Auth;
-import io.serviceregistry.node.checks.ClusterChecks;
-import io.serviceregistry.node.config.Cluster;
-import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.cluster.ClusterControl;
+import io.serviceregistry.node.api.cluster.ClusterEventLog;
+import io.serviceregistry.node.api.cluster.NodeStatusProvider;
+import io.serviceregistry.node.api.cluster.StaleReadPolicy;
+import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
+import io.serviceregistry.node.api.operation.BackupOperations;
+import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.NamespaceLister;
+import io.serviceregistry.node.api.operation.RecentChangesReader;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.WatchOperations;
+import io.serviceregistry.node.api.request.RequestIdGenerator;
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.boot.threads.NodeThreads;
+import io.serviceregistry.node.boot.threads.RenewalTicker;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.config.Port;
-import io.serviceregistry.node.connection.ResponseBudget;
-import io.serviceregistry.node.connection.Rooms;
-import io.serviceregistry.node.directory.DataDirectory;
-import io.serviceregistry.node.disk.DiskWatch;
-import io.serviceregistry.node.door.Door;
-import io.serviceregistry.node.door.Listener;
-import io.serviceregistry.node.door.PortInUseException;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.consistency.DigestMismatch;
+import io.serviceregistry.node.consistency.Quarantine;
+import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.fault.StartException;
-import io.serviceregistry.node.membership.AddressBook;
-import io.serviceregistry.node.membership.AddressExchange;
-import io.serviceregistry.node.membership.ClusterChanges;
-import io.serviceregistry.node.membership.Introductions;
-import io.serviceregistry.node.membership.LocatedMembers;
-import io.serviceregistry.node.membership.MemberRoster;
-import io.serviceregistry.node.membership.Membership;
-import io.serviceregistry.node.membership.Removal;
+import io.serviceregistry.node.health.HealthCheckCoordinator;
+import io.serviceregistry.node.membership.LocalMembership;
+import io.serviceregistry.node.membership.MembershipChanger;
+import io.serviceregistry.node.membership.MembershipClient;
+import io.serviceregistry.node.membership.RaftTopology;
+import io.serviceregistry.node.membership.RemovalDetector;
 import io.serviceregistry.node.membership.ReplacementHandler;
+import io.serviceregistry.node.membership.address.AddressBook;
+import io.serviceregistry.node.membership.address.AddressGossip;
+import io.serviceregistry.node.membership.address.GossipedTopology;
 import io.serviceregistry.node.metrics.NodeMetrics;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import io.serviceregistry.node.net.listener.PortInUseException;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.peer.AddressGrpcClient;
-import io.serviceregistry.node.peer.CheckerGrpcClient;
-import io.serviceregistry.node.peer.CheckerGrpcService;
+import io.serviceregistry.node.peer.HealthCheckGrpcClient;
+import io.serviceregistry.node.peer.HealthCheckGrpcService;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
 import io.serviceregistry.node.peer.ReplacementGrpcService;
+import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.raft.LogRepair;
-import io.serviceregistry.node.raft.NodeWatch;
-import io.serviceregistry.node.raft.RaftSurroundings;
+import io.serviceregistry.node.raft.RaftDependencies;
+import io.serviceregistry.node.raft.RaftMemberMonitor;
 import io.serviceregistry.node.raft.RatisNode;
-import io.serviceregistry.node.raft.SnapshotPreload;
+import io.serviceregistry.node.raft.storage.SnapshotPreload;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
 import io.serviceregistry.node.replica.ReplicaThreads;
-import io.serviceregistry.node.replication.Views;
-import io.serviceregistry.node.service.Administration;
-import io.serviceregistry.node.service.AdmissionControl;
-import io.serviceregistry.node.service.Backups;
-import io.serviceregistry.node.service.ClusterControl;
-import io.serviceregistry.node.service.ClusterDiary;
-import io.serviceregistry.node.service.Discovery;
-import io.serviceregistry.node.service.Granting;
-import io.serviceregistry.node.service.NamespaceList;
-import io.serviceregistry.node.service.NodeSelf;
-import io.serviceregistry.node.service.OverrideList;
-import io.serviceregistry.node.service.PastChanges;
-import io.serviceregistry.node.service.ReadConsistency;
-import io.serviceregistry.node.service.Registrations;
-import io.serviceregistry.node.service.RequestIdentity;
-import io.serviceregistry.node.service.ServiceHistory;
-import io.serviceregistry.node.service.StaleReads;
-import io.serviceregistry.node.service.Submissions;
-import io.serviceregistry.node.service.UseCases;
-import io.serviceregistry.node.service.Watches;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.storage.disk.DiskMonitor;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
-import io.serviceregistry.node.tls.Tls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
@@ -93,52 +95,52 @@ import org.slf4j.LoggerFactory;
 public final class Node {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    private static final Duration FRESHNESS_PERIOD = Duration.ofSeconds(1);
+    private static final Duration TICK_PERIOD = Duration.ofSeconds(1);
     private static final Duration ADDRESSES_PERIOD = Duration.ofSeconds(1);
-    private static final Duration WATCH_PERIOD = Duration.ofSeconds(1);
+    private static final Duration WATCHDOG_PERIOD = Duration.ofSeconds(1);
 
     /** Timeout for closing a server whose requests have already been drained. */
-    private static final Duration TO_CLOSE = Duration.ofMillis(500);
+    private static final Duration SERVER_CLOSE_TIMEOUT = Duration.ofMillis(500);
 
     private final NodeConfig config;
-    private final Tls tls;
-    private final Auth auth;
+    private final NodeTls tls;
+    private final AuthServices auth;
     private final FaultHandler faults;
     private final DataDirectory directory;
     private final NodeThreads threads;
     private final RatisNode raft;
     private final LogRepair repair;
-    private final DiskWatch diskWatch;
-    private final AddressBook book;
-    private final Cluster roster;
-    private final AddressExchange addresses;
-    private final Removal removal;
+    private final DiskMonitor diskMonitor;
+    private final AddressBook addressBook;
+    private final ClusterTopology roster;
+    private final AddressGossip addresses;
+    private final RemovalDetector removal;
     private final PeerGrpcClient peers;
     private final Replica replica;
-    private final ClusterChecks checks;
+    private final HealthCheckCoordinator checks;
     private final Quarantine quarantine;
-    private final NodeSelf self;
-    private final ClusterDiary diary;
-    private final AdmissionControl gate;
-    private final ResponseBudget responses;
-    private final Door forNodes;
-    private final Supplier<NodeDoors> forClients;
-    private final List<Door> doors = new CopyOnWriteArrayList<>();
-    private final FutureTask<Optional<String>> stop = new FutureTask<>(this::stopParts);
+    private final NodeStatusProvider self;
+    private final ClusterEventLog eventLog;
+    private final AdmissionControl admission;
+    private final ResponseMemoryPool responses;
+    private final ProtocolServer peerServer;
+    private final Supplier<ClientServers> clientServers;
+    private final List<ProtocolServer> doors = new CopyOnWriteArrayList<>();
+    private final FutureTask<Optional<String>> stop = new FutureTask<>(this::stopComponents);
     private volatile @Nullable NodeMetrics metrics;
     private volatile boolean stopping;
     private volatile boolean proposing = true;
 
-    /** Creates the components that Raft needs. {@link #startParts} creates the client APIs later, while Raft starts. */
+    /** Creates the components that Raft needs. {@link #startComponents} creates the client APIs later, while Raft starts. */
     Node(
             NodeConfig config,
-            Tls tls,
-            Auth auth,
+            NodeTls tls,
+            AuthServices auth,
             FaultHandler faults,
             DataDirectory directory,
-            Membership membership,
+            LocalMembership membership,
             SnapshotPreload preload,
-            NodeParts parts)
+            NodeTestHooks hooks)
             throws IOException, StartException {
         this.config = config;
         this.tls = tls;
@@ -147,61 +149,64 @@ public final class Node {
         this.directory = directory;
         this.threads = NodeThreads.create(config.node().id(), faults);
         Clock clock = new SystemClock();
-        Rooms rooms = parts.rooms(config, clock);
-        ReplicaSettings settings = NodeSettings.replica(config, parts.supportedLevel());
-        ReplicaThreads replicaThreads = threads.ofReplica();
-        ReplicaState state = new ReplicaState(settings, replicaThreads, this::judged);
-        Views views = state.views();
-        this.quarantine = new Quarantine(views, found -> Watches.judged(state.watches(), found), threads.completions());
-        this.book = new AddressBook(config.node().id(), directory.addresses(threads.snapshot()));
-        book.say(config.node().id(), config.self().addresses());
-        this.raft = parts.raft(
-                NodeSettings.raft(config, membership.phase(), directory.raft()),
-                new RaftSurroundings(
+        PortQuotas quotas = hooks.quotas(config, clock);
+        ReplicaSettings settings = ComponentSettings.replica(config, hooks.supportedLevel());
+        ReplicaThreads replicaThreads = threads.forReplica();
+        ReplicaState state = new ReplicaState(settings, replicaThreads, this::onConsistencyResult);
+        ViewPublisher views = state.views();
+        this.quarantine = new Quarantine(
+                views,
+                divergence -> WatchOperations.onConsistencyCheck(state.watches(), divergence),
+                threads.completions());
+        this.addressBook = new AddressBook(config.node().id(), directory.addresses(threads.snapshot()));
+        addressBook.announce(config.node().id(), config.self().addresses());
+        this.raft = hooks.raft(
+                ComponentSettings.raft(config, membership.phase(), directory.raft()),
+                new RaftDependencies(
                         state.applier(),
                         faults,
-                        this::movedTo,
+                        this::raftAddressOf,
                         tls,
-                        rooms.raft(),
+                        quotas.raft(),
                         clock,
                         threads.timer(),
                         threads.snapshot(),
-                        threads.requests(),
+                        threads.raftRequests(),
                         preload));
-        this.diskWatch = new DiskWatch(
+        this.diskMonitor = new DiskMonitor(
                 raft.disk(), config.disk().slowAfter(), config.disk().failedAfter(), faults, clock, threads.disk());
-        quarantine.guard(raft.consensus(), raft);
-        Cluster logged = new MemberRoster(config.cluster(), raft::members);
-        this.roster = new LocatedMembers(logged, book);
-        this.addresses = new AddressExchange(
+        quarantine.attach(raft.consensus(), raft);
+        ClusterTopology logged = new RaftTopology(config.cluster(), raft::members);
+        this.roster = new GossipedTopology(logged, addressBook);
+        this.addresses = new AddressGossip(
                 config.node().id(),
                 List.of(roster, logged, config.cluster()),
-                book,
+                addressBook,
                 new AddressGrpcClient(config.cluster().id(), config.node().id(), tls, clock),
-                raft::membersMoved);
-        Introductions.Dialler dialler = nodes ->
+                raft::onAddressChange);
+        MembershipClient.Factory dialler = nodes ->
                 new MembershipGrpcClient(config.cluster().id(), config.node().id(), nodes, tls, clock);
-        this.removal = new Removal(config.node().id(), roster, config.cluster(), membership, dialler);
+        this.removal = new RemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
         this.peers = PeerGrpcClient.of(roster, config.node().id(), tls, clock);
         this.replica = new Replica(
-                settings, state, parts.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
+                settings, state, hooks.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
         this.repair = new LogRepair(raft, replica.writes(), views, threads.snapshot(), faults);
-        this.checks = new ClusterChecks(
+        this.checks = new HealthCheckCoordinator(
                 config,
                 roster,
                 replica,
-                new CheckerGrpcClient(roster, config.node().id(), tls, clock),
-                parts::reach,
+                new HealthCheckGrpcClient(roster, config.node().id(), tls, clock),
+                hooks::probeAddressRule,
                 clock,
                 threads.checks());
-        state.tell(checks);
-        this.self = new NodeSelf(
-                Version.CURRENT,
-                parts.supportedLevel(),
+        state.addListener(checks);
+        this.self = new NodeStatusProvider(
+                NodeVersion.CURRENT,
+                hooks.supportedLevel(),
                 raft.consensus(),
-                new Storage(raft, diskWatch),
+                new StorageStatus(raft, diskMonitor),
                 replica,
-                new StaleReads(
+                new StaleReadPolicy(
                         raft.storedEntries(),
                         raft.consensus(),
                         views,
@@ -211,25 +216,25 @@ public final class Node {
                 tls::status,
                 auth,
                 clock);
-        this.diary = new ClusterDiary(self::status, this::others, raft::isInContact, peers, clock);
-        ReadConsistency reads =
-                new ReadConsistency(parts.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
-        this.gate = new AdmissionControl(self, auth, views, replica.barrier(), parts::atTheGate);
-        this.responses = NodeSettings.responseBudget(threads.rpc(), clock);
-        ClusterChanges control =
-                new ClusterChanges(roster, raft.consensus(), raft, peers, membership, dialler, book, views);
-        this.forNodes = new PeerServer(
+        this.eventLog = new ClusterEventLog(self::status, this::peerIds, raft::isInContact, peers, clock);
+        ConsistentViewProvider reads = new ConsistentViewProvider(
+                hooks.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
+        this.admission = new AdmissionControl(self, auth, views, replica.barrier(), hooks::onAdmission);
+        this.responses = ComponentSettings.responseBudget(threads.rpc(), clock);
+        MembershipChanger control =
+                new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
+        this.peerServer = new PeerServer(
                 config.node().id(),
-                Listener.forPeers(config, tls, rooms),
+                PortListener.forPeers(config, tls, quotas),
                 List.of(
                         new PeerGrpcService(
                                 roster,
                                 raft.consensus(),
                                 replica.writes()::submitForwarded,
                                 replica.readIndexes()::readIndex,
-                                state.notes()::at,
+                                state.digests()::at,
                                 self::status),
-                        new CheckerGrpcService(roster, checks),
+                        new HealthCheckGrpcService(roster, checks),
                         new ReplacementGrpcService(
                                 roster.id(),
                                 new ReplacementHandler(
@@ -238,42 +243,42 @@ public final class Node {
                                 roster.id(),
                                 membership,
                                 this::votersIfLeading,
-                                addresses::answer,
-                                parts.supportedLevel())));
-        this.forClients = () -> new NodeDoors(
+                                addresses::onRequest,
+                                hooks.supportedLevel())));
+        this.clientServers = () -> new ClientServers(
                 config,
                 tls,
-                rooms,
+                quotas,
                 roster,
                 raft.consensus(),
-                useCases(reads, control, clock),
-                gate,
+                apiOperations(reads, control, clock),
+                admission,
                 responses,
-                bindMetrics(rooms, reads, clock),
+                bindMetrics(quotas, reads, clock),
                 clock,
                 threads);
     }
 
-    private NodeMetrics bindMetrics(Rooms rooms, ReadConsistency reads, Clock clock) {
+    private NodeMetrics bindMetrics(PortQuotas quotas, ConsistentViewProvider reads, Clock clock) {
         NodeMetrics bound = new NodeMetrics();
         metrics = bound;
-        Views views = replica.state().views();
-        NodeMeters meters = new NodeMeters(bound);
+        ViewPublisher views = replica.state().views();
+        NodeMetricsBinder meters = new NodeMetricsBinder(bound);
         meters.bindStatus(self::status);
         meters.bindTls(tls, clock);
-        meters.bindRooms(rooms);
+        meters.bindPorts(quotas);
         meters.bindRaft(raft, views);
         meters.bindRepairs(directory.repairs(), raft.repairs());
         meters.bindReplica(replica);
         meters.bindChecks(checks.counts());
         meters.bindReads(reads, replica.barrier());
-        meters.bindAccess(auth, gate, views);
+        meters.bindAccess(auth, admission, views);
         meters.bindResponses(responses);
         return bound;
     }
 
     /** Provides the storage fields of the node's status. */
-    private record Storage(RatisNode raft, DiskWatch diskWatch) implements NodeSelf.Storage {
+    private record StorageStatus(RatisNode raft, DiskMonitor diskMonitor) implements NodeStatusProvider.StorageStatus {
         @Override
         public boolean isAlive() {
             return raft.isAlive();
@@ -291,35 +296,39 @@ public final class Node {
 
         @Override
         public OptionalLong slowMillis() {
-            return diskWatch.slowMillis();
+            return diskMonitor.slowMillis();
         }
     }
 
-    private UseCases useCases(ReadConsistency reads, ClusterControl control, Clock clock) {
-        Views views = replica.state().views();
-        Submissions submissions = new Submissions(
-                replica.writes(), views, new RequestIdentity(config.node().id(), new SecureRandom(), views), gate);
-        return new UseCases(
-                new Registrations(submissions, replica.renewals()::renew, gate),
-                new Discovery(roster.id(), reads, gate),
-                new Watches(roster.id(), reads, gate, replica.state().watches()),
-                new Administration(
+    private ApiOperations apiOperations(ConsistentViewProvider reads, ClusterControl control, Clock clock) {
+        ViewPublisher views = replica.state().views();
+        ApiCommandSubmitter submissions = new ApiCommandSubmitter(
+                replica.writes(),
+                views,
+                new RequestIdGenerator(config.node().id(), new SecureRandom(), views),
+                admission);
+        return new ApiOperations(
+                new RegistrationOperations(submissions, replica.renewals()::renew, admission),
+                new DiscoveryOperations(roster.id(), reads, admission),
+                new WatchOperations(
+                        roster.id(), reads, admission, replica.state().watches()),
+                new AdminOperations(
                         roster,
                         raft.consensus(),
                         self::status,
                         peers,
-                        diary,
+                        eventLog,
                         control,
                         submissions,
-                        gate,
+                        admission,
                         threads.timer()),
-                new OverrideList(roster.id(), reads, gate),
-                new Backups(Version.CURRENT, reads, gate, clock),
-                new NamespaceList(roster.id(), reads, gate),
-                new PastChanges(
-                        roster.id(), reads, gate, replica.state().watches().history()),
-                new Granting(roster.id(), auth, reads, submissions, gate),
-                new ServiceHistory(roster.id(), reads, gate));
+                new StatusOverrideLister(roster.id(), reads, admission),
+                new BackupOperations(NodeVersion.CURRENT, reads, admission, clock),
+                new NamespaceLister(roster.id(), reads, admission),
+                new RecentChangesReader(
+                        roster.id(), reads, admission, replica.state().watches().history()),
+                new GrantOperations(roster.id(), auth, reads, submissions, admission),
+                new ServiceHistoryReader(roster.id(), reads, admission));
     }
 
     private Collection<String> votersIfLeading() {
@@ -336,26 +345,26 @@ public final class Node {
      * @throws StartException if the node fails to start; none of its components is left running
      */
     public static Node start(NodeConfig config, FaultHandler faults) throws StartException {
-        return start(config, faults, NodeParts.STANDARD);
+        return start(config, faults, NodeTestHooks.STANDARD);
     }
 
     /** Like {@link #start(NodeConfig, FaultHandler)}, with components that a test replaces. */
-    static Node start(NodeConfig config, FaultHandler faults, NodeParts parts) throws StartException {
-        return new NodeStart(config, faults, parts).run();
+    static Node start(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) throws StartException {
+        return new NodeStartup(config, faults, hooks).run();
     }
 
     /**
      * Starts Raft on another thread, and meanwhile the servers: peer, gRPC, then the others. The election and the log replay overlap with
      * building the servers, and liveness probes succeed while a large state is loading.
      */
-    void startParts() throws IOException, PortInUseException {
+    void startComponents() throws IOException, PortInUseException {
         auth.start(config.tls().reloadEvery(), threads.certificates(), threads.issuer(), threads.audit());
-        RenewalTicks.drive(replica.renewals(), config.lease().tick(), new SystemClock(), threads.renewal());
+        RenewalTicker.start(replica.renewals(), config.lease().tick(), new SystemClock(), threads.renewal());
         CompletableFuture<Void> member = CompletableFuture.runAsync(
-                this::startMember, NodeThreads.once(config.node().id() + "-start"));
+                this::startRaft, NodeThreads.threadPerTask(config.node().id() + "-start"));
         try {
-            open(forNodes);
-            forClients.get().openAll(this::open);
+            open(peerServer);
+            clientServers.get().startAll(this::open);
         } finally {
             member.exceptionally(failure -> null).join(); // Ratis must not be closed while it is starting.
         }
@@ -374,16 +383,16 @@ public final class Node {
                 config.self().raft());
     }
 
-    private void open(Door door) throws IOException, PortInUseException {
+    private void open(ProtocolServer server) throws IOException, PortInUseException {
         try {
-            door.start();
+            server.start();
         } finally {
-            doors.add(door); // A server that failed to start may still have threads to stop.
+            doors.add(server); // A server that failed to start may still have threads to stop.
         }
-        sayWhetherServing();
+        publishReadiness();
     }
 
-    private void startMember() {
+    private void startRaft() {
         try {
             raft.start();
             directory.markLogCreated();
@@ -392,36 +401,38 @@ public final class Node {
         }
         Thread proposer = NodeThreads.named(config.node().id() + "-propose").newThread(this::propose);
         proposer.start();
-        threads.timer().scheduleAtFixedRate(this::lookAround, 0, FRESHNESS_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+        threads.timer().scheduleAtFixedRate(this::periodicTick, 0, TICK_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
         threads.timer().scheduleWithFixedDelay(addresses, 0, ADDRESSES_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
-        long diskTickNanos = DiskWatch.TICK.toNanos();
-        threads.timer().scheduleWithFixedDelay(diskWatch::tick, diskTickNanos, diskTickNanos, TimeUnit.NANOSECONDS);
+        long diskTickNanos = DiskMonitor.TICK.toNanos();
+        threads.timer().scheduleWithFixedDelay(diskMonitor::tick, diskTickNanos, diskTickNanos, TimeUnit.NANOSECONDS);
         long reloadNanos = config.tls().reloadEvery().toNanos();
         threads.certificates().scheduleWithFixedDelay(tls::reload, reloadNanos, reloadNanos, TimeUnit.NANOSECONDS);
-        watchMember();
+        startWatchdog();
         if (removal.membership().isReplacing()) {
-            new PendingReplacement(config, removal.membership(), raft.consensus(), this::isReady, threads).start(tls);
+            new ReplacementPoller(config, removal.membership(), raft.consensus(), this::isReady, threads).start(tls);
         }
     }
 
-    private Optional<String> movedTo(String nodeId) {
-        return book.find(nodeId).map(addresses -> addresses.text(Port.RAFT));
+    private Optional<String> raftAddressOf(String nodeId) {
+        return addressBook.find(nodeId).map(addresses -> addresses.text(PortType.RAFT));
     }
 
-    private void judged(Optional<Divergence> found) {
-        quarantine.changed(found);
+    private void onConsistencyResult(Optional<DigestMismatch> divergence) {
+        quarantine.onDivergenceChange(divergence);
     }
 
-    private void watchMember() {
-        NodeWatch watch = new NodeWatch(raft, peers, this::others, removal::tookPlace, faults, () -> stopping);
+    private void startWatchdog() {
+        RaftMemberMonitor watch =
+                new RaftMemberMonitor(raft, peers, this::peerIds, removal::checkRemoved, faults, () -> stopping);
         // Uses a fixed delay, because a fixed rate would run the missed checks in a burst after a pause of the process.
         threads.watchdog()
-                .scheduleWithFixedDelay(watch, WATCH_PERIOD.toMillis(), WATCH_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(
+                        watch, WATCHDOG_PERIOD.toMillis(), WATCHDOG_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private List<String> others() {
+    private List<String> peerIds() {
         return roster.members().stream()
-                .map(Member::id)
+                .map(ClusterMember::id)
                 .filter(id -> !id.equals(config.node().id()))
                 .toList();
     }
@@ -429,7 +440,7 @@ public final class Node {
     private void propose() {
         try {
             while (proposing) {
-                replica.writes().turn();
+                replica.writes().runOrWait();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -439,23 +450,23 @@ public final class Node {
     }
 
     /** Runs once a second: ticks the components, refreshes the view with a read barrier, and publishes the node's readiness. */
-    private void lookAround() {
-        quarantine.act();
+    private void periodicTick() {
+        quarantine.enforce();
         repair.tick();
         replica.state().watches().tick();
         self.tick();
-        diary.tick();
+        eventLog.tick();
         checks.tick();
         threads.completions().execute(responses::tick);
-        sayWhetherServing();
+        publishReadiness();
         var unused = replica.barrier()
-                .await(FRESHNESS_PERIOD.multipliedBy(2))
-                .whenComplete((view, failure) -> sayWhetherServing());
+                .await(TICK_PERIOD.multipliedBy(2))
+                .whenComplete((view, failure) -> publishReadiness());
     }
 
-    private synchronized void sayWhetherServing() {
+    private synchronized void publishReadiness() {
         boolean ready = self.status().ready();
-        doors.forEach(door -> door.serving(ready));
+        doors.forEach(server -> server.setServing(ready));
     }
 
     /** Returns true if this node can serve requests: it has caught up since it started, and has a known leader. */
@@ -486,24 +497,25 @@ public final class Node {
         }
     }
 
-    private Optional<String> stopParts() throws InterruptedException {
+    private Optional<String> stopComponents() throws InterruptedException {
         stopping = true;
         try {
-            return new NodeStop(config.node().id(), config.stop(), roster, raft, gate, doors).run(this::closeParts);
+            return new NodeShutdown(config.node().id(), config.stop(), roster, raft, admission, doors)
+                    .run(this::closeComponents);
         } finally {
             threads.shutdownNow();
             Optional.ofNullable(metrics).ifPresent(NodeMetrics::close);
-            NodeStart.closeQuietly(directory);
+            NodeStartup.closeQuietly(directory);
         }
     }
 
-    private void closeParts() throws InterruptedException, IOException {
+    private void closeComponents() throws InterruptedException, IOException {
         replica.writes().stop();
         proposing = false;
-        diskWatch.stop();
+        diskMonitor.stop();
         checks.close();
-        for (Door door : doors) {
-            door.close(TO_CLOSE);
+        for (ProtocolServer server : doors) {
+            server.close(SERVER_CLOSE_TIMEOUT);
         }
         addresses.close();
         peers.close();

@@ -1,10 +1,11 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.boot.logging.LoggingConfigurator;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.directory.LogExporter;
-import io.serviceregistry.node.directory.Recovery;
-import io.serviceregistry.node.directory.Restore;
-import io.serviceregistry.node.directory.Salvage;
+import io.serviceregistry.node.datadir.BackupRestore;
+import io.serviceregistry.node.datadir.ClusterRecovery;
+import io.serviceregistry.node.datadir.DataDirectorySalvage;
+import io.serviceregistry.node.datadir.LogExporter;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import java.io.FileDescriptor;
@@ -20,9 +21,9 @@ final class OfflineCommands {
     private static final String STREAM = "-";
 
     private final NodeConfig config;
-    private final Arguments arguments;
+    private final NodeArguments arguments;
 
-    OfflineCommands(NodeConfig config, Arguments arguments) {
+    OfflineCommands(NodeConfig config, NodeArguments arguments) {
         this.config = config;
         this.arguments = arguments;
     }
@@ -36,7 +37,7 @@ final class OfflineCommands {
         if (toStream) {
             System.setOut(System.err); // keeps all other output out of the backup stream
         }
-        Salvage salvage = Salvage.of(config, Version.CURRENT);
+        DataDirectorySalvage salvage = DataDirectorySalvage.of(config, NodeVersion.CURRENT);
         if (toStream) {
             salvage.writeTo(new FileOutputStream(FileDescriptor.out));
         } else {
@@ -47,7 +48,7 @@ final class OfflineCommands {
 
     /** Runs {@code --restore} or {@code --recover}. */
     void restore() throws StartException {
-        LogSetup.apply(config.log());
+        LoggingConfigurator.apply(config.log());
         if (!arguments.file().equals(STREAM)) {
             restore(Path.of(arguments.file()));
             return;
@@ -73,8 +74,8 @@ final class OfflineCommands {
 
     private void restore(Path backup) throws StartException {
         System.out.println(
-                arguments.mode() == Arguments.Mode.RECOVER
-                        ? Recovery.of(config, backup, arguments.besideOld(), System.out::println)
-                        : Restore.of(config, backup, arguments.besideOld(), System.out::println));
+                arguments.mode() == NodeArguments.Mode.RECOVER
+                        ? ClusterRecovery.run(config, backup, arguments.besideOld(), System.out::println)
+                        : BackupRestore.run(config, backup, arguments.besideOld(), System.out::println));
     }
 }

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.backup.BackupDirectory;
-import io.serviceregistry.node.backup.BackupSchedule;
+import io.serviceregistry.node.backup.BackupScheduler;
 import io.serviceregistry.node.backup.BackupSeries;
-import io.serviceregistry.node.codec.BackupOrigin;
-import io.serviceregistry.node.config.Cluster;
+import io.serviceregistry.node.codec.BackupMetadata;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.membership.Membership;
+import io.serviceregistry.node.membership.LocalMembership;
 import io.serviceregistry.node.metrics.Metric;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.replica.Replica;
@@ -18,27 +18,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Connects a {@link BackupSchedule} to a node that has {@code backup.dir} set. */
-record ScheduledBackups(NodeConfig config, Cluster roster, Replica replica) implements BackupSchedule.Source {
+/** Connects a {@link BackupScheduler} to a node that has {@code backup.dir} set. */
+record ScheduledBackups(NodeConfig config, ClusterTopology roster, Replica replica) implements BackupScheduler.Source {
     private static final Duration BARRIER_TIMEOUT = Duration.ofSeconds(5);
 
     /** Registers the metrics, and runs the schedule on {@code thread} until that is shut down. */
-    void start(Membership membership, NodeMetrics metrics, ScheduledExecutorService thread) {
+    void start(LocalMembership membership, NodeMetrics metrics, ScheduledExecutorService thread) {
         BackupSeries series = new BackupSeries(
-                roster.id(), config.node().id(), membership.standing().record().founders());
+                roster.id(), config.node().id(), membership.info().record().bootstrapNodes());
         // Reserves disk space for the Raft log, which grows by raft.snapshot-size between snapshots and is purged in
         // whole segments.
         long reserveBytes = config.raft().snapshotBytes() + 2 * config.raft().logSegmentBytes();
         BackupDirectory directory = new BackupDirectory(
                 config.backup().dir().orElseThrow(), series, config.node().dataDir(), reserveBytes);
-        BackupSchedule schedule = new BackupSchedule(config.backup(), directory, this, new SystemClock());
+        BackupScheduler schedule = new BackupScheduler(config.backup(), directory, this, new SystemClock());
         metrics.gauge(Metric.BACKUP_AGE, schedule::ageSeconds);
         metrics.gauge(Metric.BACKUP_INTERVAL, () -> config.backup().interval().toMillis() / 1e3);
         metrics.counter(Metric.BACKUP_FAILURES, schedule::failures);
         runAfter(Duration.ZERO, schedule, thread);
     }
 
-    private static void runAfter(Duration delay, BackupSchedule schedule, ScheduledExecutorService thread) {
+    private static void runAfter(Duration delay, BackupScheduler schedule, ScheduledExecutorService thread) {
         var unused = thread.schedule(
                 () -> runAfter(schedule.run(), schedule, thread), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -57,15 +57,15 @@ record ScheduledBackups(NodeConfig config, Cluster roster, Replica replica) impl
 
     @Override
     public boolean isTrusted() {
-        return replica.state().judged().isTrusted();
+        return replica.state().verifier().isTrusted();
     }
 
     @Override
-    public BackupOrigin origin(long wallMillis) {
-        return new BackupOrigin(
+    public BackupMetadata origin(long wallMillis) {
+        return new BackupMetadata(
                 roster.id(),
                 config.node().id(),
-                Version.CURRENT,
+                NodeVersion.CURRENT,
                 wallMillis,
                 roster.members().stream()
                         .map(member -> member.peer().toString())

@@ -1,14 +1,14 @@
 package io.serviceregistry.node.codec;
 
-import io.serviceregistry.node.core.access.Access;
+import io.serviceregistry.node.core.access.AccessPolicy;
+import io.serviceregistry.node.core.access.AccessRule;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.CallerIdentity;
 import io.serviceregistry.node.core.access.Grant;
-import io.serviceregistry.node.core.access.Identity;
-import io.serviceregistry.node.core.access.Rule;
-import io.serviceregistry.node.core.access.Verb;
 import io.serviceregistry.node.core.command.RevokeGrant;
 import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.command.SetGrant;
-import io.serviceregistry.node.core.model.Deed;
+import io.serviceregistry.node.core.model.HistoryRecord;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.proto.log.v1.AccessRecord;
 import io.serviceregistry.proto.log.v1.DeedRecord;
@@ -20,22 +20,22 @@ import org.pcollections.TreePMap;
 final class AccessCodec {
     private AccessCodec() {}
 
-    static io.serviceregistry.proto.log.v1.Identity toProto(Identity caller) {
+    static io.serviceregistry.proto.log.v1.Identity toProto(CallerIdentity caller) {
         var proto = io.serviceregistry.proto.log.v1.Identity.newBuilder()
-                .setToken(Fields.text(caller.token(), "token"))
-                .setTokenHash(Fields.text(caller.tokenHash(), "tokenHash"))
-                .setAddress(Fields.text(caller.address(), "address"));
-        caller.names().forEach(name -> proto.addNames(Fields.text(name, "name")));
+                .setToken(FieldChecks.text(caller.token(), "token"))
+                .setTokenHash(FieldChecks.text(caller.tokenHash(), "tokenHash"))
+                .setAddress(FieldChecks.text(caller.address(), "address"));
+        caller.names().forEach(name -> proto.addNames(FieldChecks.text(name, "name")));
         return proto.build();
     }
 
     static io.serviceregistry.proto.log.v1.SetGrant toProto(SetGrant command) {
         var proto = io.serviceregistry.proto.log.v1.SetGrant.newBuilder()
-                .setWho(Fields.text(command.who(), "who"))
+                .setWho(FieldChecks.text(command.principal(), "who"))
                 .addAllRules(toProto(command.rules()))
-                .setTokenHash(Fields.text(command.tokenHash(), "tokenHash"));
+                .setTokenHash(FieldChecks.text(command.tokenHash(), "tokenHash"));
         if (command.note() != null) {
-            proto.setNote(Fields.text(command.note(), "note"));
+            proto.setNote(FieldChecks.text(command.note(), "note"));
         }
         if (command.expiresAfterMillis() != null) {
             proto.setExpiresAfterMillis(command.expiresAfterMillis());
@@ -43,16 +43,16 @@ final class AccessCodec {
         return proto.build();
     }
 
-    static AccessRecord toProto(Access access) {
+    static AccessRecord toProto(AccessPolicy access) {
         return AccessRecord.newBuilder()
-                .setClosed(access.closed())
+                .setClosed(access.enforced())
                 .setRevision(access.revision())
                 .build();
     }
 
     static GrantRecord toProto(Grant grant) {
         return GrantRecord.newBuilder()
-                .setWho(grant.who())
+                .setWho(grant.principal())
                 .addAllRules(toProto(grant.rules()))
                 .setNote(grant.note())
                 .setExpiresAtMillis(grant.expiresAtMillis())
@@ -60,36 +60,37 @@ final class AccessCodec {
                 .build();
     }
 
-    static DeedRecord toProto(Deed deed) {
+    static DeedRecord toProto(HistoryRecord historyRecord) {
         return DeedRecord.newBuilder()
-                .setNumber(deed.number())
-                .setRevision(deed.revision())
-                .setWallMillis(deed.wallMillis())
-                .setKey(ModelCodec.toProto(deed.key()))
-                .setReason(deed.reason().number())
-                .setCaller(deed.caller())
-                .setAddress(deed.address())
-                .setDetail(deed.detail())
+                .setNumber(historyRecord.number())
+                .setRevision(historyRecord.revision())
+                .setWallMillis(historyRecord.wallMillis())
+                .setKey(ModelCodec.toProto(historyRecord.key()))
+                .setReason(historyRecord.reason().number())
+                .setCaller(historyRecord.caller())
+                .setAddress(historyRecord.address())
+                .setDetail(historyRecord.detail())
                 .build();
     }
 
-    private static List<io.serviceregistry.proto.log.v1.Rule> toProto(List<Rule> rules) {
+    private static List<io.serviceregistry.proto.log.v1.Rule> toProto(List<AccessRule> rules) {
         return rules.stream()
                 .map(rule -> io.serviceregistry.proto.log.v1.Rule.newBuilder()
-                        .addAllVerbs(rule.verbs().stream().map(Verb::number).toList())
-                        .setNamespace(Fields.text(rule.namespace(), "namespace"))
-                        .setService(Fields.text(rule.service(), "service"))
+                        .addAllVerbs(
+                                rule.verbs().stream().map(AccessVerb::number).toList())
+                        .setNamespace(FieldChecks.text(rule.namespace(), "namespace"))
+                        .setService(FieldChecks.text(rule.service(), "service"))
                         .build())
                 .toList();
     }
 
-    static Identity identity(io.serviceregistry.proto.log.v1.Identity proto) {
-        Fields.refuseUnknown(proto);
-        return new Identity(proto.getNamesList(), proto.getToken(), proto.getTokenHash(), proto.getAddress());
+    static CallerIdentity identity(io.serviceregistry.proto.log.v1.Identity proto) {
+        FieldChecks.rejectUnknown(proto);
+        return new CallerIdentity(proto.getNamesList(), proto.getToken(), proto.getTokenHash(), proto.getAddress());
     }
 
     static SetGrant setGrant(io.serviceregistry.proto.log.v1.SetGrant proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new SetGrant(
                 proto.getWho(),
                 proto.getRulesList().stream().map(AccessCodec::rule).toList(),
@@ -99,22 +100,22 @@ final class AccessCodec {
     }
 
     static RevokeGrant revokeGrant(io.serviceregistry.proto.log.v1.RevokeGrant proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new RevokeGrant(proto.getWho());
     }
 
     static SetClosed setClosed(io.serviceregistry.proto.log.v1.SetClosed proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new SetClosed(proto.getClosed());
     }
 
-    static Access access(AccessRecord proto, TreePMap<String, Grant> grants) {
-        Fields.refuseUnknown(proto);
-        return new Access(proto.getClosed(), proto.getRevision(), grants);
+    static AccessPolicy access(AccessRecord proto, TreePMap<String, Grant> grants) {
+        FieldChecks.rejectUnknown(proto);
+        return new AccessPolicy(proto.getClosed(), proto.getRevision(), grants);
     }
 
     static Grant grant(GrantRecord proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new Grant(
                 proto.getWho(),
                 proto.getRulesList().stream().map(AccessCodec::rule).toList(),
@@ -123,11 +124,11 @@ final class AccessCodec {
                 proto.getTokenHash());
     }
 
-    static Deed deed(DeedRecord proto, SharedValues shared) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasKey(), proto, "key");
+    static HistoryRecord historyRecord(DeedRecord proto, ValueInterner shared) {
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasKey(), proto, "key");
         InstanceKey key = ModelCodec.key(proto.getKey());
-        return new Deed(
+        return new HistoryRecord(
                 proto.getNumber(),
                 proto.getRevision(),
                 proto.getWallMillis(),
@@ -135,18 +136,18 @@ final class AccessCodec {
                         shared.text(key.service().namespace()),
                         shared.text(key.service().service()),
                         key.instanceId()),
-                RecordCodec.reason(proto.getReason(), proto),
+                SnapshotRecordCodec.reason(proto.getReason(), proto),
                 shared.text(proto.getCaller()),
                 shared.text(proto.getAddress()),
                 shared.text(proto.getDetail()));
     }
 
-    private static Rule rule(io.serviceregistry.proto.log.v1.Rule proto) {
-        Fields.refuseUnknown(proto);
-        List<Verb> verbs = proto.getVerbsList().stream()
-                .map(number -> Verb.find(number)
-                        .orElseThrow(() -> Fields.corrupt(proto, "verb: " + number + " (expected: a known one)")))
+    private static AccessRule rule(io.serviceregistry.proto.log.v1.Rule proto) {
+        FieldChecks.rejectUnknown(proto);
+        List<AccessVerb> verbs = proto.getVerbsList().stream()
+                .map(number -> AccessVerb.find(number)
+                        .orElseThrow(() -> FieldChecks.corrupt(proto, "verb: " + number + " (expected: a known one)")))
                 .toList();
-        return new Rule(verbs, proto.getNamespace(), proto.getService());
+        return new AccessRule(verbs, proto.getNamespace(), proto.getService());
     }
 }

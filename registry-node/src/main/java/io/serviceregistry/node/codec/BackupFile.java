@@ -36,7 +36,7 @@ public final class BackupFile {
     private BackupFile() {}
 
     /** Writes a backup of the view's state. Does not close the stream, and does not retain the written bytes in memory. */
-    public static void write(CatalogView view, BackupOrigin origin, OutputStream out) throws IOException {
+    public static void write(CatalogView view, BackupMetadata origin, OutputStream out) throws IOException {
         byte[] header = header(view.image(), origin).toByteArray();
         MessageDigest digest = sha256();
         DataOutputStream digested = new DataOutputStream(new DigestOutputStream(out, digest));
@@ -44,8 +44,8 @@ public final class BackupFile {
         digested.writeInt(FORMAT);
         digested.writeInt(header.length);
         digested.write(header);
-        Counted records = new Counted(digested);
-        ImageCodec.write(view.image(), origin.clusterId(), records);
+        CountingStream records = new CountingStream(digested);
+        StateImageCodec.write(view.image(), origin.clusterId(), records);
         digested.writeLong(PREFIX_BYTES + header.length + records.count);
         DataOutputStream end = new DataOutputStream(out);
         end.write(digest.digest());
@@ -53,14 +53,14 @@ public final class BackupFile {
         end.flush();
     }
 
-    private static BackupHeader header(StateImage image, BackupOrigin origin) {
+    private static BackupHeader header(StateImage image, BackupMetadata origin) {
         StateImage.Scalars scalars = image.scalars();
         return BackupHeader.newBuilder()
                 .setClusterId(origin.clusterId())
                 .setNodeId(origin.nodeId())
                 .setNodeVersion(origin.nodeVersion())
                 .setTakenAtUnixMillis(origin.takenAtUnixMillis())
-                .setStateFormat(ImageCodec.FORMAT)
+                .setStateFormat(StateImageCodec.FORMAT)
                 .setRevision(scalars.revision())
                 .setLogIndex(scalars.logIndex())
                 .setTerm(scalars.term())
@@ -81,19 +81,19 @@ public final class BackupFile {
      * @throws CorruptSnapshotException if the file is corrupt or has an unsupported format
      * @throws IOException if the file is missing or cannot be read
      */
-    public static Backup read(Path file) throws IOException {
+    public static BackupContents read(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             long end = verify(channel);
             channel.position(Long.BYTES);
             InputStream buffered = new BufferedInputStream(Channels.newInputStream(channel), BUFFER_BYTES);
-            DataInputStream in = new DataInputStream(new FirstBytes(buffered, end - Long.BYTES));
-            requireKnown("format of the file", in.readInt(), FORMAT);
+            DataInputStream in = new DataInputStream(new LimitedInputStream(buffered, end - Long.BYTES));
+            requireFormat("format of the file", in.readInt(), FORMAT);
             BackupHeader header = header(in, end - PREFIX_BYTES);
-            requireKnown("format of the state", header.getStateFormat(), ImageCodec.FORMAT);
-            requireUnderstood(header.getFeatureLevel());
-            return new Backup(header.getClusterId(), header.getPeerAddressesList(), image(in, header));
+            requireFormat("format of the state", header.getStateFormat(), StateImageCodec.FORMAT);
+            requireSupportedLevel(header.getFeatureLevel());
+            return new BackupContents(header.getClusterId(), header.getPeerAddressesList(), image(in, header));
         } catch (CorruptSnapshotException e) {
-            throw e.within(file.toString());
+            throw e.withContext(file.toString());
         }
     }
 
@@ -106,7 +106,7 @@ public final class BackupFile {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             verify(channel);
         } catch (CorruptSnapshotException e) {
-            throw e.within(file.toString());
+            throw e.withContext(file.toString());
         }
     }
 
@@ -124,7 +124,7 @@ public final class BackupFile {
     }
 
     private static StateImage image(InputStream in, BackupHeader header) throws IOException {
-        StateImage image = ImageCodec.read(in, header.getClusterId());
+        StateImage image = StateImageCodec.read(in, header.getClusterId());
         String digest = "%016x".formatted(image.digest());
         if (!digest.equals(header.getStateDigest())) {
             throw new CorruptSnapshotException("state_digest: " + header.getStateDigest() + " (expected: " + digest
@@ -133,14 +133,14 @@ public final class BackupFile {
         return image;
     }
 
-    private static void requireUnderstood(int level) throws CorruptSnapshotException {
+    private static void requireSupportedLevel(int level) throws CorruptSnapshotException {
         if (level > FeatureLevel.NEWEST) {
             throw new CorruptSnapshotException("feature level: " + level + " (expected: <= " + FeatureLevel.NEWEST
                     + "; a higher level requires a newer node version)");
         }
     }
 
-    private static void requireKnown(String what, int found, int known) throws CorruptSnapshotException {
+    private static void requireFormat(String what, int found, int known) throws CorruptSnapshotException {
         if (found != known) {
             throw new CorruptSnapshotException(what + ": " + Integer.toUnsignedString(found) + " (expected: " + known
                     + "; a newer format requires a newer node version)");
@@ -199,11 +199,11 @@ public final class BackupFile {
     }
 
     /** An output stream that counts the bytes written. */
-    private static final class Counted extends OutputStream {
+    private static final class CountingStream extends OutputStream {
         private final OutputStream out;
         private long count;
 
-        Counted(OutputStream out) {
+        CountingStream(OutputStream out) {
             this.out = out;
         }
 

@@ -3,9 +3,9 @@ package io.serviceregistry.node.codec;
 import com.google.protobuf.Message;
 import io.serviceregistry.node.core.command.RemoveCritical;
 import io.serviceregistry.node.core.command.ReportCheck;
-import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.Probe;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.ProbeSpec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,13 +13,13 @@ import java.util.List;
 final class CheckCodec {
     private CheckCodec() {}
 
-    static List<io.serviceregistry.proto.log.v1.Check> toProto(List<Check> checks) {
+    static List<io.serviceregistry.proto.log.v1.Check> toProto(List<HealthCheck> checks) {
         List<io.serviceregistry.proto.log.v1.Check> all = new ArrayList<>(checks.size());
-        for (Check check : checks) {
+        for (HealthCheck check : checks) {
             io.serviceregistry.proto.log.v1.Check.Builder proto = io.serviceregistry.proto.log.v1.Check.newBuilder()
-                    .setName(Fields.text(check.name(), "check.name"))
+                    .setName(FieldChecks.text(check.name(), "check.name"))
                     .setStatusValue(check.status().number())
-                    .setOutput(Fields.text(check.output(), "check.output"))
+                    .setOutput(FieldChecks.text(check.output(), "check.output"))
                     .setRemoveAfterMillis(check.removeAfterMillis())
                     .setSinceMillis(check.sinceMillis());
             if (check.probe() != null) {
@@ -30,11 +30,11 @@ final class CheckCodec {
         return all;
     }
 
-    static List<Check> checks(List<io.serviceregistry.proto.log.v1.Check> all) {
-        List<Check> checks = new ArrayList<>(all.size());
+    static List<HealthCheck> checks(List<io.serviceregistry.proto.log.v1.Check> all) {
+        List<HealthCheck> checks = new ArrayList<>(all.size());
         for (io.serviceregistry.proto.log.v1.Check proto : all) {
-            Fields.refuseUnknown(proto);
-            checks.add(new Check(
+            FieldChecks.rejectUnknown(proto);
+            checks.add(new HealthCheck(
                     proto.getName(),
                     status(proto, proto.getStatusValue()),
                     proto.getOutput(),
@@ -50,9 +50,9 @@ final class CheckCodec {
                 io.serviceregistry.proto.log.v1.ReportCheck.newBuilder()
                         .setKey(ModelCodec.toProto(command.key()))
                         .setLeaseId(command.leaseId())
-                        .setName(Fields.text(command.name(), "name"))
+                        .setName(FieldChecks.text(command.name(), "name"))
                         .setStatusValue(command.status().number())
-                        .setOutput(Fields.text(command.output(), "output"));
+                        .setOutput(FieldChecks.text(command.output(), "output"));
         if (command.probe() != null) {
             proto.setProbe(toProto(command.probe()));
         }
@@ -60,8 +60,8 @@ final class CheckCodec {
     }
 
     static ReportCheck reportCheck(io.serviceregistry.proto.log.v1.ReportCheck proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasKey(), proto, "key");
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasKey(), proto, "key");
         return new ReportCheck(
                 ModelCodec.key(proto.getKey()),
                 proto.getLeaseId(),
@@ -79,23 +79,23 @@ final class CheckCodec {
     }
 
     static RemoveCritical removeCritical(io.serviceregistry.proto.log.v1.RemoveCritical proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         int count = proto.getLeaseIdsCount();
         if (count > RemoveCritical.MAX_LEASES) {
-            throw Fields.corrupt(proto, count + " leases (expected: <= " + RemoveCritical.MAX_LEASES + ')');
+            throw FieldChecks.corrupt(proto, count + " leases (expected: <= " + RemoveCritical.MAX_LEASES + ')');
         }
         return new RemoveCritical(proto.getProposerTerm(), proto.getLeaseIdsList());
     }
 
-    private static io.serviceregistry.proto.log.v1.Probe toProto(Probe probe) {
+    private static io.serviceregistry.proto.log.v1.Probe toProto(ProbeSpec probe) {
         return io.serviceregistry.proto.log.v1.Probe.newBuilder()
                 .setKindValue(probe.kind().number())
-                .setEndpoint(Fields.text(probe.endpoint(), "probe.endpoint"))
-                .setPath(Fields.text(probe.path(), "probe.path"))
-                .setMethod(Fields.text(probe.method(), "probe.method"))
+                .setEndpoint(FieldChecks.text(probe.endpoint(), "probe.endpoint"))
+                .setPath(FieldChecks.text(probe.path(), "probe.path"))
+                .setMethod(FieldChecks.text(probe.method(), "probe.method"))
                 .addAllHeaders(ModelCodec.toProto(probe.headers()))
                 .addAllStatuses(probe.statuses())
-                .setBodyContains(Fields.text(probe.bodyContains(), "probe.bodyContains"))
+                .setBodyContains(FieldChecks.text(probe.bodyContains(), "probe.bodyContains"))
                 .setSkipVerify(probe.skipVerify())
                 .setIntervalMillis(probe.intervalMillis())
                 .setTimeoutMillis(probe.timeoutMillis())
@@ -104,16 +104,16 @@ final class CheckCodec {
                 .build();
     }
 
-    private static Probe probe(io.serviceregistry.proto.log.v1.Probe proto) {
-        Fields.refuseUnknown(proto);
-        Probe.Kind kind = switch (proto.getKind()) {
-            case PROBE_KIND_TCP -> Probe.Kind.TCP;
-            case PROBE_KIND_HTTP -> Probe.Kind.HTTP;
-            case PROBE_KIND_GRPC -> Probe.Kind.GRPC;
+    private static ProbeSpec probe(io.serviceregistry.proto.log.v1.Probe proto) {
+        FieldChecks.rejectUnknown(proto);
+        ProbeSpec.Kind kind = switch (proto.getKind()) {
+            case PROBE_KIND_TCP -> ProbeSpec.Kind.TCP;
+            case PROBE_KIND_HTTP -> ProbeSpec.Kind.HTTP;
+            case PROBE_KIND_GRPC -> ProbeSpec.Kind.GRPC;
             case PROBE_KIND_UNSPECIFIED, UNRECOGNIZED ->
-                throw Fields.corrupt(proto, "kind: " + proto.getKindValue() + " (expected: 1..3)");
+                throw FieldChecks.corrupt(proto, "kind: " + proto.getKindValue() + " (expected: 1..3)");
         };
-        return new Probe(
+        return new ProbeSpec(
                 kind,
                 proto.getEndpoint(),
                 proto.getPath(),
@@ -134,6 +134,6 @@ final class CheckCodec {
                 return status;
             }
         }
-        throw Fields.corrupt(where, "status: " + number + " (expected: 1..3)");
+        throw FieldChecks.corrupt(where, "status: " + number + " (expected: 1..3)");
     }
 }

@@ -25,11 +25,11 @@ import io.serviceregistry.node.core.command.SetClosed;
 import io.serviceregistry.node.core.command.SetGrant;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.core.model.DigestReport;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.LeaseRef;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.StateReport;
 import io.serviceregistry.proto.log.v1.Checks;
 import io.serviceregistry.proto.log.v1.ClearWideOverride;
 import io.serviceregistry.proto.log.v1.Entry;
@@ -54,9 +54,9 @@ public final class CommandCodec {
         RequestId request = command.request();
         if (request != null) {
             proto.setRequest(io.serviceregistry.proto.log.v1.RequestId.newBuilder()
-                    .setClientId(Fields.text(request.clientId(), "clientId"))
+                    .setClientId(FieldChecks.text(request.clientId(), "clientId"))
                     .setSequence(request.sequence())
-                    .setLowestUnanswered(request.lowestUnanswered())
+                    .setLowestUnanswered(request.lowestPending())
                     .setIssuedAtMillis(request.issuedAtMillis()));
         }
         if (command.caller() != null) {
@@ -68,7 +68,7 @@ public final class CommandCodec {
 
     public static LoggedCommand fromProto(io.serviceregistry.proto.log.v1.LoggedCommand proto) {
         requireKnown(proto);
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         RequestId request = proto.hasRequest() ? request(proto.getRequest()) : null;
         return new LoggedCommand(
                 request,
@@ -93,7 +93,7 @@ public final class CommandCodec {
     }
 
     private static RequestId request(io.serviceregistry.proto.log.v1.RequestId proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new RequestId(
                 proto.getClientId(), proto.getSequence(), proto.getLowestUnanswered(), proto.getIssuedAtMillis());
     }
@@ -122,16 +122,16 @@ public final class CommandCodec {
             case SET_CLOSED -> AccessCodec.setClosed(proto.getSetClosed());
             case REPORT_CHECK -> CheckCodec.reportCheck(proto.getReportCheck());
             case REMOVE_CRITICAL -> CheckCodec.removeCritical(proto.getRemoveCritical());
-            case COMMAND_NOT_SET -> throw Fields.corrupt(proto, "command is missing");
+            case COMMAND_NOT_SET -> throw FieldChecks.corrupt(proto, "command is missing");
         };
     }
 
     private static RegisterInstance register(io.serviceregistry.proto.log.v1.RegisterInstance proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasSpec(), proto, "spec");
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasSpec(), proto, "spec");
         Condition condition = switch (proto.getConditionCase()) {
             case IF_ABSENT -> {
-                Fields.require(proto.getIfAbsent(), proto, "if_absent: true");
+                FieldChecks.require(proto.getIfAbsent(), proto, "if_absent: true");
                 yield Condition.IF_ABSENT;
             }
             case PREVIOUS_LEASE_ID -> Condition.PREVIOUS_LEASE;
@@ -142,18 +142,19 @@ public final class CommandCodec {
     }
 
     private static RenewLeases renew(io.serviceregistry.proto.log.v1.RenewLeases proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         int count = proto.getLeaseIdDeltasCount();
         if (count > RenewLeases.MAX_LEASES) {
-            throw Fields.corrupt(proto, count + " leases (expected: <= " + RenewLeases.MAX_LEASES + ')');
+            throw FieldChecks.corrupt(proto, count + " leases (expected: <= " + RenewLeases.MAX_LEASES + ')');
         }
         long[] leaseIds = new long[count];
         long leaseId = 0;
         for (int i = 0; i < count; i++) {
-            long former = leaseId;
+            long previous = leaseId;
             leaseId += proto.getLeaseIdDeltas(i);
-            if (i > 0 && leaseId <= former) {
-                throw Fields.corrupt(proto, "lease id " + leaseId + " at " + i + " (expected: > " + former + ')');
+            if (i > 0 && leaseId <= previous) {
+                throw FieldChecks.corrupt(
+                        proto, "lease id " + leaseId + " at " + i + " (expected: > " + previous + ')');
             }
             leaseIds[i] = leaseId;
         }
@@ -161,10 +162,10 @@ public final class CommandCodec {
     }
 
     private static UpdateInstance update(io.serviceregistry.proto.log.v1.UpdateInstance proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasKey(), proto, "key");
-        Fields.refuseUnknown(proto.getMetadata());
-        Fields.refuseUnknown(proto.getChecks());
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasKey(), proto, "key");
+        FieldChecks.rejectUnknown(proto.getMetadata());
+        FieldChecks.rejectUnknown(proto.getChecks());
         return new UpdateInstance(
                 ModelCodec.key(proto.getKey()),
                 proto.getLeaseId(),
@@ -177,39 +178,39 @@ public final class CommandCodec {
     }
 
     private static DeregisterInstance deregister(io.serviceregistry.proto.log.v1.DeregisterInstance proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasKey(), proto, "key");
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasKey(), proto, "key");
         return new DeregisterInstance(ModelCodec.key(proto.getKey()), proto.getLeaseId());
     }
 
     private static ExpireLeases expire(io.serviceregistry.proto.log.v1.ExpireLeases proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         int count = proto.getLeasesCount();
         if (count > ExpireLeases.MAX_LEASES) {
-            throw Fields.corrupt(proto, count + " leases (expected: <= " + ExpireLeases.MAX_LEASES + ')');
+            throw FieldChecks.corrupt(proto, count + " leases (expected: <= " + ExpireLeases.MAX_LEASES + ')');
         }
         List<LeaseRef> leases = new ArrayList<>(count);
         for (io.serviceregistry.proto.log.v1.LeaseRef lease : proto.getLeasesList()) {
-            Fields.refuseUnknown(lease);
+            FieldChecks.rejectUnknown(lease);
             leases.add(new LeaseRef(lease.getLeaseId(), lease.getRenewals()));
         }
         return new ExpireLeases(proto.getProposerTerm(), leases);
     }
 
     private static BeginTerm beginTerm(io.serviceregistry.proto.log.v1.BeginTerm proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new BeginTerm(proto.getProposerTerm());
     }
 
     private static AdoptSettings adoptSettings(io.serviceregistry.proto.log.v1.AdoptSettings proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasSettings(), proto, "settings");
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasSettings(), proto, "settings");
         return new AdoptSettings(ModelCodec.settings(proto.getSettings()));
     }
 
     private static SetOverride setOverride(io.serviceregistry.proto.log.v1.SetOverride proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasKey(), proto, "key");
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasKey(), proto, "key");
         return new SetOverride(
                 OverrideScope.of(ModelCodec.key(proto.getKey())),
                 ModelCodec.status(proto.getStatus(), "SetOverride"),
@@ -219,16 +220,16 @@ public final class CommandCodec {
     }
 
     private static ClearOverride clearOverride(io.serviceregistry.proto.log.v1.ClearOverride proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasKey(), proto, "key");
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasKey(), proto, "key");
         return new ClearOverride(OverrideScope.of(ModelCodec.key(proto.getKey())));
     }
 
     private static SetOverride setWideOverride(SetWideOverride proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasScope(), proto, "scope");
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasScope(), proto, "scope");
         return new SetOverride(
-                ScopeCodec.wide(proto.getScope()),
+                OverrideScopeCodec.wide(proto.getScope()),
                 ModelCodec.status(proto.getStatus(), "SetWideOverride"),
                 proto.getReason(),
                 proto.getOwner(),
@@ -236,47 +237,47 @@ public final class CommandCodec {
     }
 
     private static ClearOverride clearWideOverride(ClearWideOverride proto) {
-        Fields.refuseUnknown(proto);
-        Fields.require(proto.hasScope(), proto, "scope");
-        return new ClearOverride(ScopeCodec.wide(proto.getScope()));
+        FieldChecks.rejectUnknown(proto);
+        FieldChecks.require(proto.hasScope(), proto, "scope");
+        return new ClearOverride(OverrideScopeCodec.wide(proto.getScope()));
     }
 
     private static ReleaseHold releaseHold(io.serviceregistry.proto.log.v1.ReleaseHold proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new ReleaseHold(new ServiceKey(proto.getNamespace(), proto.getService()));
     }
 
     private static EndDue endDue(io.serviceregistry.proto.log.v1.EndDue proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new EndDue(proto.getProposerTerm());
     }
 
     private static Barrier barrier(io.serviceregistry.proto.log.v1.Barrier proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new Barrier();
     }
 
     private static CompareStates compareStates(io.serviceregistry.proto.log.v1.CompareStates proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         int count = proto.getReportsCount();
         if (count > CompareStates.MAX_REPORTS) {
-            throw Fields.corrupt(proto, count + " reports (expected: <= " + CompareStates.MAX_REPORTS + ')');
+            throw FieldChecks.corrupt(proto, count + " reports (expected: <= " + CompareStates.MAX_REPORTS + ')');
         }
-        List<StateReport> reports = new ArrayList<>(count);
+        List<DigestReport> reports = new ArrayList<>(count);
         for (io.serviceregistry.proto.log.v1.StateReport report : proto.getReportsList()) {
-            Fields.refuseUnknown(report);
-            reports.add(new StateReport(report.getNodeId(), report.hasDigest() ? report.getDigest() : null));
+            FieldChecks.rejectUnknown(report);
+            reports.add(new DigestReport(report.getNodeId(), report.hasDigest() ? report.getDigest() : null));
         }
         return new CompareStates(proto.getProposerTerm(), proto.getLogIndex(), reports);
     }
 
     private static RaiseFeatureLevel raiseFeatureLevel(io.serviceregistry.proto.log.v1.RaiseFeatureLevel proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new RaiseFeatureLevel(proto.getProposerTerm(), proto.getLevel());
     }
 
     private static FoundCluster foundCluster(io.serviceregistry.proto.log.v1.FoundCluster proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new FoundCluster(proto.getFoundingId());
     }
 
@@ -305,13 +306,13 @@ public final class CommandCodec {
         public io.serviceregistry.proto.log.v1.LoggedCommand.Builder renew(RenewLeases command) {
             io.serviceregistry.proto.log.v1.RenewLeases.Builder renew =
                     io.serviceregistry.proto.log.v1.RenewLeases.newBuilder();
-            long former = 0;
+            long previous = 0;
             for (int i = 0; i < command.size(); i++) {
                 long leaseId = command.leaseId(i);
-                renew.addLeaseIdDeltas(leaseId - former);
-                former = leaseId;
+                renew.addLeaseIdDeltas(leaseId - previous);
+                previous = leaseId;
             }
-            return proto.setRenew(renew.setRightsBefore(command.rightsBefore()));
+            return proto.setRenew(renew.setRightsBefore(command.policyBefore()));
         }
 
         @Override
@@ -372,17 +373,17 @@ public final class CommandCodec {
         public io.serviceregistry.proto.log.v1.LoggedCommand.Builder setOverride(SetOverride command) {
             if (command.scope().isWide()) {
                 return proto.setSetWideOverride(SetWideOverride.newBuilder()
-                        .setScope(ScopeCodec.wide(command.scope()))
+                        .setScope(OverrideScopeCodec.wide(command.scope()))
                         .setStatus(ModelCodec.toProto(command.status()))
-                        .setReason(Fields.text(command.reason(), "reason"))
-                        .setOwner(Fields.text(command.owner(), "owner"))
+                        .setReason(FieldChecks.text(command.reason(), "reason"))
+                        .setOwner(FieldChecks.text(command.owner(), "owner"))
                         .setExpiresAfterMillis(command.expiresAfterMillis()));
             }
             return proto.setSetOverride(io.serviceregistry.proto.log.v1.SetOverride.newBuilder()
-                    .setKey(ScopeCodec.key(command.scope()))
+                    .setKey(OverrideScopeCodec.key(command.scope()))
                     .setStatus(ModelCodec.toProto(command.status()))
-                    .setReason(Fields.text(command.reason(), "reason"))
-                    .setOwner(Fields.text(command.owner(), "owner"))
+                    .setReason(FieldChecks.text(command.reason(), "reason"))
+                    .setOwner(FieldChecks.text(command.owner(), "owner"))
                     .setExpiresAfterMillis(command.expiresAfterMillis()));
         }
 
@@ -390,17 +391,17 @@ public final class CommandCodec {
         public io.serviceregistry.proto.log.v1.LoggedCommand.Builder clearOverride(ClearOverride command) {
             if (command.scope().isWide()) {
                 return proto.setClearWideOverride(
-                        ClearWideOverride.newBuilder().setScope(ScopeCodec.wide(command.scope())));
+                        ClearWideOverride.newBuilder().setScope(OverrideScopeCodec.wide(command.scope())));
             }
-            return proto.setClearOverride(
-                    io.serviceregistry.proto.log.v1.ClearOverride.newBuilder().setKey(ScopeCodec.key(command.scope())));
+            return proto.setClearOverride(io.serviceregistry.proto.log.v1.ClearOverride.newBuilder()
+                    .setKey(OverrideScopeCodec.key(command.scope())));
         }
 
         @Override
         public io.serviceregistry.proto.log.v1.LoggedCommand.Builder releaseHold(ReleaseHold command) {
             return proto.setReleaseHold(io.serviceregistry.proto.log.v1.ReleaseHold.newBuilder()
-                    .setNamespace(Fields.text(command.service().namespace(), "namespace"))
-                    .setService(Fields.text(command.service().service(), "service")));
+                    .setNamespace(FieldChecks.text(command.service().namespace(), "namespace"))
+                    .setService(FieldChecks.text(command.service().service(), "service")));
         }
 
         @Override
@@ -420,10 +421,10 @@ public final class CommandCodec {
                     io.serviceregistry.proto.log.v1.CompareStates.newBuilder()
                             .setProposerTerm(command.proposerTerm())
                             .setLogIndex(command.logIndex());
-            for (StateReport report : command.reports()) {
+            for (DigestReport report : command.reports()) {
                 io.serviceregistry.proto.log.v1.StateReport.Builder one =
                         io.serviceregistry.proto.log.v1.StateReport.newBuilder()
-                                .setNodeId(Fields.text(report.nodeId(), "nodeId"));
+                                .setNodeId(FieldChecks.text(report.nodeId(), "nodeId"));
                 if (report.digest() != null) {
                     one.setDigest(report.digest());
                 }
@@ -442,7 +443,7 @@ public final class CommandCodec {
         @Override
         public io.serviceregistry.proto.log.v1.LoggedCommand.Builder foundCluster(FoundCluster command) {
             return proto.setFoundCluster(
-                    io.serviceregistry.proto.log.v1.FoundCluster.newBuilder().setFoundingId(command.foundingId()));
+                    io.serviceregistry.proto.log.v1.FoundCluster.newBuilder().setFoundingId(command.bootstrapId()));
         }
 
         @Override
@@ -452,14 +453,14 @@ public final class CommandCodec {
 
         @Override
         public io.serviceregistry.proto.log.v1.LoggedCommand.Builder revokeGrant(RevokeGrant command) {
-            return proto.setRevokeGrant(
-                    io.serviceregistry.proto.log.v1.RevokeGrant.newBuilder().setWho(Fields.text(command.who(), "who")));
+            return proto.setRevokeGrant(io.serviceregistry.proto.log.v1.RevokeGrant.newBuilder()
+                    .setWho(FieldChecks.text(command.principal(), "who")));
         }
 
         @Override
         public io.serviceregistry.proto.log.v1.LoggedCommand.Builder setClosed(SetClosed command) {
             return proto.setSetClosed(
-                    io.serviceregistry.proto.log.v1.SetClosed.newBuilder().setClosed(command.closed()));
+                    io.serviceregistry.proto.log.v1.SetClosed.newBuilder().setClosed(command.enforced()));
         }
 
         @Override

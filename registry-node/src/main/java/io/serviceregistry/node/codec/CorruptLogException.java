@@ -18,7 +18,7 @@ public class CorruptLogException extends RuntimeException {
     }
 
     /** Returns an exception with the given location prefixed to the message. */
-    CorruptLogException within(String where) {
+    CorruptLogException withContext(String where) {
         return new CorruptLogException(where + ": " + getMessage(), this);
     }
 }

@@ -18,7 +18,7 @@ public final class CorruptSnapshotException extends RuntimeException {
     }
 
     /** Returns an exception with the given location prefixed to the message. */
-    CorruptSnapshotException within(String where) {
+    CorruptSnapshotException withContext(String where) {
         return new CorruptSnapshotException(where + ": " + getMessage(), this);
     }
 }

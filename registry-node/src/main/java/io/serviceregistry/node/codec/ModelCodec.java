@@ -1,13 +1,13 @@
 package io.serviceregistry.node.codec;
 
-import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.HealthCheck;
 import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceOrigin;
 import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.proto.log.v1.MetadataEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +22,9 @@ final class ModelCodec {
 
     static io.serviceregistry.proto.log.v1.InstanceKey toProto(InstanceKey key) {
         return io.serviceregistry.proto.log.v1.InstanceKey.newBuilder()
-                .setNamespace(Fields.text(key.service().namespace(), "namespace"))
-                .setService(Fields.text(key.service().service(), "service"))
-                .setInstanceId(Fields.text(key.instanceId(), "instanceId"))
+                .setNamespace(FieldChecks.text(key.service().namespace(), "namespace"))
+                .setService(FieldChecks.text(key.service().service(), "service"))
+                .setInstanceId(FieldChecks.text(key.instanceId(), "instanceId"))
                 .build();
     }
 
@@ -34,7 +34,7 @@ final class ModelCodec {
 
     /** Decodes an instance key, reusing the {@code known} service key object if it is equal. */
     static InstanceKey key(io.serviceregistry.proto.log.v1.InstanceKey proto, ServiceKey known) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         boolean same = proto.getNamespace().equals(known.namespace())
                 && proto.getService().equals(known.service());
         ServiceKey service = same ? known : new ServiceKey(proto.getNamespace(), proto.getService());
@@ -46,56 +46,56 @@ final class ModelCodec {
                 io.serviceregistry.proto.log.v1.InstanceSpec.newBuilder()
                         .setKey(toProto(spec.key()))
                         .addAllMetadata(toProto(spec.metadata()))
-                        .setZone(Fields.text(spec.zone(), "zone"))
+                        .setZone(FieldChecks.text(spec.zone(), "zone"))
                         .setWeight(spec.weight())
                         .setStatus(toProto(spec.status()))
                         .addAllChecks(CheckCodec.toProto(spec.checks()))
                         .setTtlMillis(spec.ttlMillis());
         for (Endpoint endpoint : spec.endpoints()) {
             proto.addEndpoints(io.serviceregistry.proto.log.v1.Endpoint.newBuilder()
-                    .setName(Fields.text(endpoint.name(), "endpoint.name"))
-                    .setUri(Fields.text(endpoint.uri(), "endpoint.uri")));
+                    .setName(FieldChecks.text(endpoint.name(), "endpoint.name"))
+                    .setUri(FieldChecks.text(endpoint.uri(), "endpoint.uri")));
         }
         for (String tag : spec.tags()) {
-            proto.addTags(Fields.text(tag, "tag"));
+            proto.addTags(FieldChecks.text(tag, "tag"));
         }
         if (spec.removeAfterMillis() != InstanceSpec.NEVER_REMOVE) {
             proto.setRemoveAfterMillis(spec.removeAfterMillis());
         }
-        if (!spec.origin().equals(Origin.NONE)) {
+        if (!spec.origin().equals(InstanceOrigin.NONE)) {
             proto.setOrigin(toProto(spec.origin()));
         }
         return proto.build();
     }
 
     static InstanceSpec spec(io.serviceregistry.proto.log.v1.InstanceSpec proto) {
-        Fields.require(proto.hasKey(), proto, "key");
+        FieldChecks.require(proto.hasKey(), proto, "key");
         return spec(proto, key(proto.getKey()));
     }
 
     /** Decodes an instance spec whose key has already been decoded. */
     static InstanceSpec spec(io.serviceregistry.proto.log.v1.InstanceSpec proto, InstanceKey key) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         List<Endpoint> endpoints = new ArrayList<>(proto.getEndpointsCount());
         for (io.serviceregistry.proto.log.v1.Endpoint endpoint : proto.getEndpointsList()) {
-            Fields.refuseUnknown(endpoint);
+            FieldChecks.rejectUnknown(endpoint);
             endpoints.add(new Endpoint(endpoint.getName(), endpoint.getUri()));
         }
-        String formerTag = null;
+        String previousTag = null;
         for (String tag : proto.getTagsList()) {
-            Fields.requireAscending(formerTag, tag, proto, "tags");
-            formerTag = tag;
+            FieldChecks.requireAscending(previousTag, tag, proto, "tags");
+            previousTag = tag;
         }
-        List<Check> checks = CheckCodec.checks(proto.getChecksList());
+        List<HealthCheck> checks = CheckCodec.checks(proto.getChecksList());
         for (int i = 1; i < checks.size(); i++) {
             if (checks.get(i - 1).name().compareTo(checks.get(i).name()) > 0) {
-                throw Fields.corrupt(proto, "checks are not in the order of their names");
+                throw FieldChecks.corrupt(proto, "checks are not in the order of their names");
             }
         }
         long removeAfterMillis =
                 proto.hasRemoveAfterMillis() ? proto.getRemoveAfterMillis() : InstanceSpec.NEVER_REMOVE;
         if (proto.getTtlMillis() < 0 || (proto.hasRemoveAfterMillis() && removeAfterMillis < 0)) {
-            throw Fields.corrupt(proto, "ttl_millis or remove_after_millis is out of range");
+            throw FieldChecks.corrupt(proto, "ttl_millis or remove_after_millis is out of range");
         }
         return new InstanceSpec(
                 key,
@@ -108,20 +108,21 @@ final class ModelCodec {
                 checks,
                 proto.getTtlMillis(),
                 removeAfterMillis,
-                proto.hasOrigin() ? origin(proto.getOrigin()) : Origin.NONE);
+                proto.hasOrigin() ? origin(proto.getOrigin()) : InstanceOrigin.NONE);
     }
 
     static List<MetadataEntry> toProto(SortedMap<String, String> metadata) {
         List<MetadataEntry> entries = new ArrayList<>(metadata.size());
-        String former = null;
+        String previous = null;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
-            if (former != null && former.compareTo(entry.getKey()) >= 0) {
-                throw new IllegalArgumentException("metadata: " + entry.getKey() + " (expected: after " + former + ')');
+            if (previous != null && previous.compareTo(entry.getKey()) >= 0) {
+                throw new IllegalArgumentException(
+                        "metadata: " + entry.getKey() + " (expected: after " + previous + ')');
             }
-            former = entry.getKey();
+            previous = entry.getKey();
             entries.add(MetadataEntry.newBuilder()
-                    .setKey(Fields.text(entry.getKey(), "metadata key"))
-                    .setValue(Fields.text(entry.getValue(), "metadata value"))
+                    .setKey(FieldChecks.text(entry.getKey(), "metadata key"))
+                    .setValue(FieldChecks.text(entry.getValue(), "metadata value"))
                     .build());
         }
         return entries;
@@ -129,48 +130,48 @@ final class ModelCodec {
 
     static SortedMap<String, String> metadata(List<MetadataEntry> proto) {
         SortedMap<String, String> metadata = new TreeMap<>();
-        String former = null;
+        String previous = null;
         for (MetadataEntry entry : proto) {
-            Fields.refuseUnknown(entry);
-            Fields.requireAscending(former, entry.getKey(), entry, "key");
-            former = entry.getKey();
+            FieldChecks.rejectUnknown(entry);
+            FieldChecks.requireAscending(previous, entry.getKey(), entry, "key");
+            previous = entry.getKey();
             metadata.put(entry.getKey(), entry.getValue());
         }
         return metadata;
     }
 
-    static io.serviceregistry.proto.log.v1.Origin toProto(Origin origin) {
+    static io.serviceregistry.proto.log.v1.Origin toProto(InstanceOrigin origin) {
         return io.serviceregistry.proto.log.v1.Origin.newBuilder()
-                .setDoor(Fields.text(origin.door(), "origin.door"))
-                .setDocument(Fields.text(origin.document(), "origin.document"))
+                .setDoor(FieldChecks.text(origin.protocol(), "origin.door"))
+                .setDocument(FieldChecks.text(origin.document(), "origin.document"))
                 .build();
     }
 
-    static Origin origin(io.serviceregistry.proto.log.v1.Origin proto) {
-        Fields.refuseUnknown(proto);
-        return new Origin(proto.getDoor(), proto.getDocument());
+    static InstanceOrigin origin(io.serviceregistry.proto.log.v1.Origin proto) {
+        FieldChecks.rejectUnknown(proto);
+        return new InstanceOrigin(proto.getDoor(), proto.getDocument());
     }
 
-    static io.serviceregistry.proto.log.v1.Status toProto(Status status) {
+    static io.serviceregistry.proto.log.v1.Status toProto(DeclaredStatus status) {
         return io.serviceregistry.proto.log.v1.Status.forNumber(status.number());
     }
 
-    static Status status(io.serviceregistry.proto.log.v1.Status proto, String where) {
-        Status status = optionalStatus(proto, where);
+    static DeclaredStatus status(io.serviceregistry.proto.log.v1.Status proto, String where) {
+        DeclaredStatus status = optionalStatus(proto, where);
         if (status == null) {
             throw new CorruptLogException(where + ": status is missing");
         }
         return status;
     }
 
-    static @Nullable Status optionalStatus(io.serviceregistry.proto.log.v1.Status proto, String where) {
+    static @Nullable DeclaredStatus optionalStatus(io.serviceregistry.proto.log.v1.Status proto, String where) {
         return switch (proto) {
             case STATUS_UNSPECIFIED -> null;
-            case STATUS_STARTING -> Status.STARTING;
-            case STATUS_UP -> Status.UP;
-            case STATUS_DOWN -> Status.DOWN;
-            case STATUS_OUT_OF_SERVICE -> Status.OUT_OF_SERVICE;
-            case STATUS_DRAINING -> Status.DRAINING;
+            case STATUS_STARTING -> DeclaredStatus.STARTING;
+            case STATUS_UP -> DeclaredStatus.UP;
+            case STATUS_DOWN -> DeclaredStatus.DOWN;
+            case STATUS_OUT_OF_SERVICE -> DeclaredStatus.OUT_OF_SERVICE;
+            case STATUS_DRAINING -> DeclaredStatus.DRAINING;
             case UNRECOGNIZED -> throw new CorruptLogException(where + ": status is unknown (expected: 1..5)");
         };
     }
@@ -179,17 +180,17 @@ final class ModelCodec {
         return io.serviceregistry.proto.log.v1.ClusterSettings.newBuilder()
                 .setGraceMillis(settings.graceMillis())
                 .setRequestWindowMillis(settings.requestWindowMillis())
-                .setMaxRememberedRequests(settings.maxRememberedRequests())
+                .setMaxRememberedRequests(settings.maxStoredRequests())
                 .setMaxInstancesPerService(settings.maxInstancesPerService())
                 .setMaxInstances(settings.maxInstances())
-                .setStormPercent(settings.stormPercent())
-                .setStormMinLapses(settings.stormMinLapses())
-                .setMaxHoldMillis(settings.maxHoldMillis())
+                .setStormPercent(settings.massExpiryPercent())
+                .setStormMinLapses(settings.massExpiryMinLeases())
+                .setMaxHoldMillis(settings.maxPreservationMillis())
                 .build();
     }
 
     static ClusterSettings settings(io.serviceregistry.proto.log.v1.ClusterSettings proto) {
-        Fields.refuseUnknown(proto);
+        FieldChecks.rejectUnknown(proto);
         return new ClusterSettings(
                 proto.getGraceMillis(),
                 proto.getRequestWindowMillis(),

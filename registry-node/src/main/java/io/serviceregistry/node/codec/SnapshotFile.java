@@ -23,7 +23,7 @@ import java.util.Arrays;
  *
  * <pre>
  * header   magic (8 bytes), file format version (4)
- * records  the state image, see {@link ImageCodec}
+ * records  the state image, see {@link StateImageCodec}
  * footer   number of bytes before the footer (8), SHA-256 of everything before it (32), magic (8)
  * </pre>
  *
@@ -70,11 +70,11 @@ public final class SnapshotFile {
 
     private static void writeContent(FileChannel channel, StateImage image, String clusterId) throws IOException {
         MessageDigest digest = sha256();
-        OutputStream out = new ForcedInSteps(Channels.newOutputStream(channel), () -> channel.force(false));
+        OutputStream out = new PeriodicFsyncStream(Channels.newOutputStream(channel), () -> channel.force(false));
         DigestOutputStream digested = new DigestOutputStream(out, digest);
         digested.write(MAGIC);
         digested.write(ByteBuffer.allocate(Integer.BYTES).putInt(VERSION).array());
-        ImageCodec.write(image, clusterId, digested);
+        StateImageCodec.write(image, clusterId, digested);
         digested.write(
                 ByteBuffer.allocate(Long.BYTES).putLong(channel.position()).array());
         out.write(digest.digest());
@@ -91,7 +91,7 @@ public final class SnapshotFile {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             verify(channel);
         } catch (CorruptSnapshotException e) {
-            throw e.within(file.toString());
+            throw e.withContext(file.toString());
         }
     }
 
@@ -128,9 +128,9 @@ public final class SnapshotFile {
             onVerified.run();
             long recordBytes = channel.size() - HEADER_BYTES - FOOTER_BYTES;
             InputStream records = Channels.newInputStream(channel.position(HEADER_BYTES));
-            return ImageCodec.readState(new FirstBytes(records, recordBytes), expectedClusterId);
+            return StateImageCodec.readState(new LimitedInputStream(records, recordBytes), expectedClusterId);
         } catch (CorruptSnapshotException e) {
-            throw e.within(file.toString());
+            throw e.withContext(file.toString());
         }
     }
 

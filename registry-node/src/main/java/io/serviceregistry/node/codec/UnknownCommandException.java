@@ -15,7 +15,7 @@ public final class UnknownCommandException extends CorruptLogException {
     }
 
     @Override
-    UnknownCommandException within(String where) {
+    UnknownCommandException withContext(String where) {
         return new UnknownCommandException(where + ": " + getMessage(), this);
     }
 }

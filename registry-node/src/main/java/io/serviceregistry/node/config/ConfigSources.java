@@ -3,6 +3,10 @@ package io.serviceregistry.node.config;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.serviceregistry.node.config.YamlDocument.Conversion;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.section.ConfigKeys;
+import io.serviceregistry.node.config.section.ConfigValues;
+import io.serviceregistry.node.config.value.ConfigException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,7 +26,7 @@ final class ConfigSources {
     private final YamlDocument document;
     private final Map<String, JsonNode> values = new LinkedHashMap<>();
     private final Set<String> overridden = new HashSet<>();
-    private @Nullable List<Member> members;
+    private @Nullable List<ClusterMember> members;
 
     /**
      * Reads the YAML text and the environment. Scalars at the paths in {@code convert} get their YAML 1.1 value instead of the literal
@@ -51,7 +55,7 @@ final class ConfigSources {
         return new ConfigValues(values);
     }
 
-    List<Member> members() {
+    List<ClusterMember> members() {
         if (members == null) {
             throw ConfigValues.missing(ConfigKeys.MEMBERS);
         }
@@ -68,22 +72,22 @@ final class ConfigSources {
 
     /** Adds the name of the environment variable to the error if the invalid value comes from the environment. */
     ConfigException withVariable(ConfigException e) {
-        String place = e.key().orElse("");
-        String variable = ConfigKeys.variable(keyOf(place));
+        String path = e.key().orElse("");
+        String variable = ConfigKeys.envVariable(keyOf(path));
         return environment.getOrDefault(variable, "").isBlank()
                 ? e
-                : new ConfigException(place, e.getMessage() + ", from " + variable);
+                : new ConfigException(path, e.getMessage() + ", from " + variable);
     }
 
-    private <T> Map<String, T> inEffect(Map<String, T> byPlace) {
-        Map<String, T> left = new LinkedHashMap<>(byPlace);
-        left.keySet().removeIf(place -> overridden.contains(keyOf(place)));
+    private <T> Map<String, T> inEffect(Map<String, T> byPath) {
+        Map<String, T> left = new LinkedHashMap<>(byPath);
+        left.keySet().removeIf(path -> overridden.contains(keyOf(path)));
         return left;
     }
 
-    private static String keyOf(String place) {
-        int index = place.indexOf('[');
-        return index < 0 ? place : place.substring(0, index);
+    private static String keyOf(String path) {
+        int index = path.indexOf('[');
+        return index < 0 ? path : path.substring(0, index);
     }
 
     private void readFile(JsonNode root) {
@@ -117,7 +121,7 @@ final class ConfigSources {
             return;
         }
         if (key.equals(ConfigKeys.MEMBERS)) {
-            members = MembersText.fromFile(value);
+            members = MemberListParser.fromFile(value);
         } else {
             values.put(key, value);
         }
@@ -125,14 +129,14 @@ final class ConfigSources {
 
     private void readEnvironment() {
         Map<String, String> keys = new HashMap<>();
-        ConfigKeys.DEFAULTS.keySet().forEach(key -> keys.put(ConfigKeys.variable(key), key));
+        ConfigKeys.DEFAULTS.keySet().forEach(key -> keys.put(ConfigKeys.envVariable(key), key));
         environment.forEach((variable, value) -> {
             String key = keys.get(variable);
             if (key != null) {
                 override(key, value);
             } else if (variable.startsWith("REGISTRY_")) {
                 ConfigKeys.nearest(variable, keys.keySet())
-                        .filter(nearest -> ConfigKeys.distance(variable, nearest) <= 2)
+                        .filter(nearest -> ConfigKeys.editDistance(variable, nearest) <= 2)
                         .ifPresent(nearest -> {
                             throw new ConfigException(
                                     null, variable + ": no such variable (did you mean " + nearest + "?)");
@@ -148,7 +152,7 @@ final class ConfigSources {
         overridden.add(key);
         if (key.equals(ConfigKeys.MEMBERS)) {
             try {
-                members = MembersText.fromVariable(value);
+                members = MemberListParser.fromVariable(value);
             } catch (ConfigException e) {
                 throw withVariable(e);
             }

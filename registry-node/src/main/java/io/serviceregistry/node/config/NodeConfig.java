@@ -1,5 +1,32 @@
 package io.serviceregistry.node.config;
 
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.LocalNodeConfig;
+import io.serviceregistry.node.config.cluster.MembershipConfig;
+import io.serviceregistry.node.config.section.AuditConfig;
+import io.serviceregistry.node.config.section.AuthConfig;
+import io.serviceregistry.node.config.section.BackupConfig;
+import io.serviceregistry.node.config.section.ConsistencyCheckConfig;
+import io.serviceregistry.node.config.section.ConsulConfig;
+import io.serviceregistry.node.config.section.DeduplicationConfig;
+import io.serviceregistry.node.config.section.DiskConfig;
+import io.serviceregistry.node.config.section.DnsConfig;
+import io.serviceregistry.node.config.section.EurekaConfig;
+import io.serviceregistry.node.config.section.HealthCheckConfig;
+import io.serviceregistry.node.config.section.LeaseConfig;
+import io.serviceregistry.node.config.section.LimitsConfig;
+import io.serviceregistry.node.config.section.LoggingConfig;
+import io.serviceregistry.node.config.section.ProtocolConfig;
+import io.serviceregistry.node.config.section.RaftConfig;
+import io.serviceregistry.node.config.section.RateLimitConfig;
+import io.serviceregistry.node.config.section.SelfPreservationConfig;
+import io.serviceregistry.node.config.section.ShutdownConfig;
+import io.serviceregistry.node.config.section.TlsConfig;
+import io.serviceregistry.node.config.section.WatchConfig;
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,51 +38,51 @@ import java.util.List;
  */
 public record NodeConfig(
         ClusterConfig cluster,
-        SelfConfig node,
+        LocalNodeConfig node,
         MembershipConfig membership,
         RaftConfig raft,
         DiskConfig disk,
         BackupConfig backup,
         LeaseConfig lease,
-        RequestsConfig requests,
-        StormConfig storm,
-        AgreementConfig agreement,
+        DeduplicationConfig requests,
+        SelfPreservationConfig storm,
+        ConsistencyCheckConfig agreement,
         WatchConfig watch,
         LimitsConfig limits,
         TlsConfig tls,
         AuthConfig auth,
         TrustedProxies proxies,
-        BudgetConfig budget,
+        RateLimitConfig budget,
         AuditConfig audit,
-        ChecksConfig checks,
+        HealthCheckConfig checks,
         EurekaConfig eureka,
         ConsulConfig consul,
         DnsConfig dns,
-        StopConfig stop,
-        LogConfig log,
+        ShutdownConfig stop,
+        LoggingConfig log,
         List<String> inputWarnings) {
     public NodeConfig {
         inputWarnings = List.copyOf(inputWarnings);
         if (cluster.find(node.id()).isEmpty()) {
-            List<String> ids = cluster.members().stream().map(Member::id).toList();
+            List<String> ids = cluster.members().stream().map(ClusterMember::id).toList();
             throw new ConfigException("node.id", node.id(), "one of the cluster.members " + ids);
         }
-        boolean hasHttp = cluster.find(node.id()).flatMap(Member::http).isPresent();
-        for (DoorConfig door : List.of(eureka.door(), consul.door())) {
-            if (door.enabled() && !door.hasOwnPort() && !hasHttp) {
-                throw new ConfigException(door.portKey(), 0, "a port, since this node has no address for http");
+        boolean hasHttp = cluster.find(node.id()).flatMap(ClusterMember::http).isPresent();
+        for (ProtocolConfig protocol : List.of(eureka.protocol(), consul.protocol())) {
+            if (protocol.enabled() && !protocol.hasOwnPort() && !hasHttp) {
+                throw new ConfigException(protocol.portKey(), 0, "a port, since this node has no address for http");
             }
         }
     }
 
     /** Returns this node's entry in the list of cluster members. */
-    public Member self() {
+    public ClusterMember self() {
         return cluster.find(node.id()).orElseThrow();
     }
 
     /** Returns the address to which this node binds for one of its advertised addresses. */
-    public Address bind(Address known) {
-        return node.bindHost().isEmpty() ? known : known.on(node.bindHost());
+    public HostPort bind(HostPort advertised) {
+        return node.bindHost().isEmpty() ? advertised : advertised.withHost(node.bindHost());
     }
 
     /** Returns the cluster-wide settings that this node proposes when it is the leader. */
@@ -63,12 +90,12 @@ public record NodeConfig(
         return new ClusterSettings(
                 lease.grace().toMillis(),
                 requests.window().toMillis(),
-                requests.maxRemembered(),
+                requests.maxEntries(),
                 limits.maxInstancesPerService(),
                 limits.maxInstances(),
                 storm.percent(),
-                storm.minLapses(),
-                storm.maxHold().toMillis());
+                storm.minExpiries(),
+                storm.maxDuration().toMillis());
     }
 
     /** Returns one-line warnings about settings that are valid but probably unintended. */
@@ -79,19 +106,19 @@ public record NodeConfig(
             warnings.add("cluster.members: " + voters + " members tolerate no more failures than " + (voters - 1)
                     + " would (recommended: 1, 3 or 5)");
         }
-        if (!tls.mode().takesTls()) {
+        if (!tls.mode().acceptsTls()) {
             tls.findKeyWithFile()
                     .ifPresent(key -> warnings.add(key + " is set, but tls.mode is off: nothing is encrypted"));
         }
-        if (auth.closed() && tls.mode().takesPlaintext()) {
+        if (auth.enforced() && tls.mode().acceptsPlaintext()) {
             warnings.add("auth.mode is closed, but tls.mode is not required: the peer and raft ports accept"
                     + " unauthenticated requests");
         }
-        if (!eureka.door().enabled() && !eureka.peers().isEmpty()) {
+        if (!eureka.protocol().enabled() && !eureka.peers().isEmpty()) {
             warnings.add(
                     "eureka.peers is set, but eureka.enabled is false: nothing is replicated (set eureka.enabled: true)");
         }
-        if (!consul.door().enabled() && consul.bridge().isPresent()) {
+        if (!consul.protocol().enabled() && consul.bridge().isPresent()) {
             warnings.add(
                     "consul.bridge is set, but consul.enabled is false: nothing is copied (set consul.enabled: true)");
         }

@@ -1,5 +1,35 @@
 package io.serviceregistry.node.config;
 
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.LocalNodeConfig;
+import io.serviceregistry.node.config.cluster.MembershipConfig;
+import io.serviceregistry.node.config.section.AuditConfig;
+import io.serviceregistry.node.config.section.AuthConfig;
+import io.serviceregistry.node.config.section.BackupConfig;
+import io.serviceregistry.node.config.section.ConfigKeys;
+import io.serviceregistry.node.config.section.ConfigValues;
+import io.serviceregistry.node.config.section.ConsistencyCheckConfig;
+import io.serviceregistry.node.config.section.ConsulConfig;
+import io.serviceregistry.node.config.section.DeduplicationConfig;
+import io.serviceregistry.node.config.section.DiskConfig;
+import io.serviceregistry.node.config.section.DnsConfig;
+import io.serviceregistry.node.config.section.EurekaConfig;
+import io.serviceregistry.node.config.section.HealthCheckConfig;
+import io.serviceregistry.node.config.section.LeaseConfig;
+import io.serviceregistry.node.config.section.LimitsConfig;
+import io.serviceregistry.node.config.section.LoggingConfig;
+import io.serviceregistry.node.config.section.RaftConfig;
+import io.serviceregistry.node.config.section.RateLimitConfig;
+import io.serviceregistry.node.config.section.SelfPreservationConfig;
+import io.serviceregistry.node.config.section.ShutdownConfig;
+import io.serviceregistry.node.config.section.TlsConfig;
+import io.serviceregistry.node.config.section.WatchConfig;
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.config.value.TextFileReader;
+import io.serviceregistry.node.config.value.TrustedProxies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +52,7 @@ public final class NodeConfigLoader {
      */
     public static NodeConfig load(Path file, Map<String, String> environment) {
         try {
-            return parse(TextFile.read(file), environment);
+            return parse(TextFileReader.read(file), environment);
         } catch (ConfigException e) {
             throw new ConfigException(e.key().orElse(null), file + ": " + e.getMessage());
         } catch (IOException e) {
@@ -37,21 +67,21 @@ public final class NodeConfigLoader {
      * @throws ConfigException if the configuration is invalid
      */
     public static NodeConfig parse(String yaml, Map<String, String> environment) {
-        return new LegacyScalars(yaml, environment).resolve(NodeConfigLoader::build);
+        return new LegacyScalarResolver(yaml, environment).resolve(NodeConfigLoader::build);
     }
 
     private static NodeConfig build(ConfigSources sources, List<String> scalarWarnings) {
         ConfigValues values = sources.values();
         String clusterId = values.text("cluster.id");
-        List<Member> members = sources.members();
+        List<ClusterMember> members = sources.members();
         Path dataDir = values.directory("node.data-dir");
         return new NodeConfig(
-                new ClusterConfig(clusterId, members).storedIn(dataDir),
-                new SelfConfig(
+                new ClusterConfig(clusterId, members).withStoredId(dataDir),
+                new LocalNodeConfig(
                         values.text("node.id"),
                         dataDir,
                         values.text(ConfigKeys.BIND_HOST),
-                        values.text(SelfConfig.ZONE)),
+                        values.text(LocalNodeConfig.ZONE)),
                 new MembershipConfig(values.flag(MembershipConfig.AUTO_REPLACE)),
                 new RaftConfig(
                         values.duration("raft.election-timeout-min"),
@@ -66,12 +96,12 @@ public final class NodeConfigLoader {
                 new DiskConfig(values.duration("disk.slow-after"), values.duration("disk.failed-after")),
                 BackupConfig.read(values, dataDir),
                 new LeaseConfig(values.duration("lease.tick"), values.duration("lease.grace")),
-                new RequestsConfig(values.duration("requests.window"), values.number("requests.max-remembered")),
-                new StormConfig(
+                new DeduplicationConfig(values.duration("requests.window"), values.number("requests.max-remembered")),
+                new SelfPreservationConfig(
                         values.number("storm.percent"),
                         values.number("storm.min-lapses"),
                         values.duration("storm.max-hold")),
-                new AgreementConfig(values.number("agreement.interval-entries")),
+                new ConsistencyCheckConfig(values.number("agreement.interval-entries")),
                 new WatchConfig(
                         values.number("watch.history-changes"),
                         values.size("watch.history-size"),
@@ -86,7 +116,7 @@ public final class NodeConfigLoader {
                         values.number("limits.max-connections"),
                         values.number("limits.max-connections-per-address")),
                 new TlsConfig(
-                        TlsMode.parse("tls.mode", values.text("tls.mode")),
+                        NodeTlsMode.parse("tls.mode", values.text("tls.mode")),
                         values.findFile(TlsConfig.CERT),
                         values.findFile(TlsConfig.KEY),
                         values.findFile(TlsConfig.CA),
@@ -95,26 +125,26 @@ public final class NodeConfigLoader {
                         values.duration("tls.connection-age")),
                 AuthConfig.read(values),
                 TrustedProxies.parse(values.list(TrustedProxies.KEY)),
-                new BudgetConfig(
+                new RateLimitConfig(
                         values.number("budget.reads"),
                         values.number("budget.writes"),
                         values.number("budget.renewals"),
                         values.number("budget.watches")),
                 AuditConfig.read(values, dataDir),
-                ChecksConfig.read(values),
+                HealthCheckConfig.read(values),
                 EurekaConfig.read(values),
                 ConsulConfig.read(values),
                 DnsConfig.read(values),
-                new StopConfig(
+                new ShutdownConfig(
                         values.duration("stop.drain"),
                         values.duration("stop.leadership"),
                         values.duration("stop.close")),
-                new LogConfig(
-                        LogConfig.format("log.format", values.text("log.format")),
-                        LogConfig.level("log.level", values.text("log.level"))),
-                Stream.of(scalarWarnings, values.warnings(), DoubtfulValues.warnings(sources))
+                new LoggingConfig(
+                        LoggingConfig.format("log.format", values.text("log.format")),
+                        LoggingConfig.level("log.level", values.text("log.level"))),
+                Stream.of(scalarWarnings, values.warnings(), ConfigLinter.warnings(sources))
                         .flatMap(List::stream)
-                        .map(Quoted::message)
+                        .map(MessageEscaper::escapeMessage)
                         .toList());
     }
 }

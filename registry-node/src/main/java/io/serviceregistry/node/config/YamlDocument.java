@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import io.serviceregistry.node.config.value.ConfigException;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,7 +26,7 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
  */
 final class YamlDocument {
     /** A scalar whose YAML 1.1 value differs from its literal text. */
-    record Conversion(String typed, String converted) {}
+    record Conversion(String literal, String converted) {}
 
     private static final int MAX_DEPTH = 16; // a valid configuration has four levels
     private static final Set<String> STANDARD_TAGS = Set.of("str", "int", "float", "bool", "null", "map", "seq");
@@ -95,7 +96,7 @@ final class YamlDocument {
         }
     }
 
-    private JsonNode value(YAMLParser parser, String place, int depth) throws IOException {
+    private JsonNode value(YAMLParser parser, String path, int depth) throws IOException {
         if (depth > MAX_DEPTH) {
             throw new ConfigException(
                     null, "line " + line(parser) + ": nested too deeply (expected: at most " + MAX_DEPTH + " levels)");
@@ -111,46 +112,46 @@ final class YamlDocument {
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
                 String name = parser.currentName();
                 parser.nextToken();
-                object.set(name, value(parser, place.isEmpty() ? name : place + '.' + name, depth + 1));
+                object.set(name, value(parser, path.isEmpty() ? name : path + '.' + name, depth + 1));
             }
             return object;
         }
         if (parser.hasToken(JsonToken.START_ARRAY)) {
             ArrayNode array = NODES.arrayNode();
             while (parser.nextToken() != JsonToken.END_ARRAY) {
-                array.add(value(parser, place + '[' + array.size() + ']', depth + 1));
+                array.add(value(parser, path + '[' + array.size() + ']', depth + 1));
             }
             return array;
         }
-        return scalar(parser, place);
+        return scalar(parser, path);
     }
 
-    private JsonNode scalar(YAMLParser parser, String place) throws IOException {
+    private JsonNode scalar(YAMLParser parser, String path) throws IOException {
         String tag = parser.getTypeId();
         if (tag != null && !tag.isEmpty() && !STANDARD_TAGS.contains(tag.replace("tag:yaml.org,2002:", ""))) {
-            tags.put(place, tag);
+            tags.put(path, tag);
         }
         if (parser.hasToken(JsonToken.VALUE_NULL)) {
             return NODES.nullNode();
         }
-        String typed = parser.getText();
-        String converted = converted(parser, typed);
-        if (!converted.equals(typed)) {
-            conversions.put(place, new Conversion(typed, converted));
+        String literal = parser.getText();
+        String converted = converted(parser, literal);
+        if (!converted.equals(literal)) {
+            conversions.put(path, new Conversion(literal, converted));
         }
-        return NODES.textNode(convert.contains(place) ? converted : typed);
+        return NODES.textNode(convert.contains(path) ? converted : literal);
     }
 
-    private static String converted(YAMLParser parser, String typed) throws IOException {
+    private static String converted(YAMLParser parser, String literal) throws IOException {
         if (parser.hasToken(JsonToken.VALUE_STRING)
                 || (parser.getTypeId() == null
-                        && UNCHANGED_BY_YAML.matcher(typed).matches())) {
-            return typed;
+                        && UNCHANGED_BY_YAML.matcher(literal).matches())) {
+            return literal;
         }
         try {
             return Converter.MAPPER.<JsonNode>readTree(parser).asText();
         } catch (JsonProcessingException e) {
-            return typed; // resembles a number but is not one, such as .inf
+            return literal; // resembles a number but is not one, such as .inf
         }
     }
 

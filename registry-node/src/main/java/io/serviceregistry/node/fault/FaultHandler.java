@@ -9,22 +9,22 @@ public interface FaultHandler {
      * Stops the node, which does not resume normal operation. Only the first fatal error is reported.
      *
      * @param kind the category of the error, which determines the exit code
-     * @param what one sentence for the operator
+     * @param message one sentence for the operator
      * @param cause the exception, or null if there is none
      */
-    void onFault(FaultKind kind, String what, @Nullable Throwable cause);
+    void onFault(FaultKind kind, String message, @Nullable Throwable cause);
 
     /**
      * Reports a disk failure as a fatal error, unless an interrupt closed the file. Threads are interrupted when the node stops, so in that
      * case this method only restores the interrupt status.
      */
-    default void onDiskFailure(String what, Exception cause) {
+    default void onDiskFailure(String message, Exception cause) {
         for (Throwable each = cause; each != null; each = each.getCause()) {
             if (each instanceof ClosedByInterruptException) {
                 Thread.currentThread().interrupt();
                 return;
             }
         }
-        onFault(FaultKind.DISK_FAILED, what, cause);
+        onFault(FaultKind.DISK_FAILED, message, cause);
     }
 }

@@ -23,44 +23,44 @@ import org.slf4j.LoggerFactory;
  */
 public final class HaltingFaultHandler implements FaultHandler {
     /** Time allowed for reporting a fatal error before the JVM halts. Enough to write a line on a busy machine. */
-    private static final Duration LAST_WORDS = Duration.ofSeconds(2);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(HaltingFaultHandler.class);
 
     private final ToIntFunction<FaultKind> exitCode;
     private final OutputStream standardError;
-    private final Duration lastWords;
+    private final Duration reportTimeout;
     private final IntConsumer halt;
-    private final AtomicReference<@Nullable Integer> ending = new AtomicReference<>();
-    private final CountDownLatch begun = new CountDownLatch(1);
+    private final AtomicReference<@Nullable Integer> pendingExitCode = new AtomicReference<>();
+    private final CountDownLatch faulted = new CountDownLatch(1);
 
     /** Creates a handler that halts with the code that {@code exitCode} returns for the kind of error. */
     public HaltingFaultHandler(ToIntFunction<FaultKind> exitCode) {
-        this(exitCode, new FileOutputStream(FileDescriptor.err), LAST_WORDS, Runtime.getRuntime()::halt);
+        this(exitCode, new FileOutputStream(FileDescriptor.err), REPORT_TIMEOUT, Runtime.getRuntime()::halt);
     }
 
     HaltingFaultHandler(
-            ToIntFunction<FaultKind> exitCode, OutputStream standardError, Duration lastWords, IntConsumer halt) {
+            ToIntFunction<FaultKind> exitCode, OutputStream standardError, Duration reportTimeout, IntConsumer halt) {
         this.exitCode = exitCode;
         this.standardError = standardError;
-        this.lastWords = lastWords;
+        this.reportTimeout = reportTimeout;
         this.halt = halt;
         // Started now, because no thread can be created once memory has run out.
-        Thread last = new Thread(this::endWhateverHappens, "fault");
-        last.setDaemon(true);
-        last.start();
+        Thread fallback = new Thread(this::haltAfterTimeout, "fault");
+        fallback.setDaemon(true);
+        fallback.start();
     }
 
     @Override
-    public void onFault(FaultKind kind, String what, @Nullable Throwable cause) {
+    public void onFault(FaultKind kind, String message, @Nullable Throwable cause) {
         int code = exitCode.applyAsInt(kind);
-        if (!ending.compareAndSet(null, code)) {
+        if (!pendingExitCode.compareAndSet(null, code)) {
             return; // only the first fatal error is reported
         }
-        begun.countDown();
+        faulted.countDown();
         try {
-            String line = FaultReport.line(what, cause) + "; terminating with exit code " + code;
-            say(line);
+            String line = FaultMessage.format(message, cause) + "; terminating with exit code " + code;
+            printToStandardError(line);
             // Only a bug needs a stack trace. For the other kinds, the line has all the details.
             LOG.error("Fatal error: {}", line, kind == FaultKind.BROKEN_INVARIANT ? cause : null);
         } finally {
@@ -68,7 +68,7 @@ public final class HaltingFaultHandler implements FaultHandler {
         }
     }
 
-    private void say(String line) {
+    private void printToStandardError(String line) {
         try {
             standardError.write(("registry-node: " + line + System.lineSeparator()).getBytes(StandardCharsets.UTF_8));
             standardError.flush();
@@ -78,14 +78,14 @@ public final class HaltingFaultHandler implements FaultHandler {
         }
     }
 
-    private void endWhateverHappens() {
+    private void haltAfterTimeout() {
         try {
-            begun.await();
-            TimeUnit.NANOSECONDS.sleep(lastWords.toNanos());
+            faulted.await();
+            TimeUnit.NANOSECONDS.sleep(reportTimeout.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // not expected; halts without further delay
         }
-        Integer code = ending.get();
+        Integer code = pendingExitCode.get();
         if (code != null) {
             halt.accept(code);
         }

@@ -1,16 +1,16 @@
 package io.serviceregistry.node.lease;
 
-import io.serviceregistry.node.core.change.Change;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.change.InstanceChange;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.ExpireLeases;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.state.Hold;
+import io.serviceregistry.node.core.state.PreservedService;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.replication.LeaderDuty;
+import io.serviceregistry.node.replication.write.LeaderTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -20,48 +20,48 @@ import java.util.function.Supplier;
 /**
  * Leader task that proposes the expiry of leases that were not renewed, and later the removal of their expired instances.
  *
- * <p>It finds new leases for its {@link ExpiryIndex} in the applied change sets. {@link #changed} is called by the apply thread, and all
+ * <p>It finds new leases for its {@link LeaseExpiryIndex} in the applied change sets. {@link #changed} is called by the apply thread, and all
  * other methods by the proposer thread.
  */
-public final class LeaseExpirer implements LeaderDuty {
+public final class LeaseExpirer implements LeaderTask {
     /**
      * Maximum number of leases checked per log entry. Fits one command, so during a mass expiry a renewal waits only for the few entries in
      * flight, not for the whole backlog.
      */
-    static final int MAX_LOOKS = ExpireLeases.MAX_LEASES;
+    static final int MAX_PER_ENTRY = ExpireLeases.MAX_LEASES;
 
     /**
      * Interval between checks of an instance under self-preservation, and so the longest delay of its removal if self-preservation ends
      * early.
      */
-    static final long LOOK_AT_HELD_MILLIS = 10_000;
+    static final long PRESERVED_POLL_MILLIS = 10_000;
 
     /** Time after self-preservation reaches its limit by which its end has been detected, proposed and usually applied. */
-    static final long HOLD_ENDED_MILLIS = DueEnder.LOOK_EVERY_MILLIS + 500;
+    static final long PRESERVATION_SLACK_MILLIS = TimedStateExpirer.POLL_MILLIS + 500;
 
     /** Delay before a lease is checked again, in case its proposed expiry was not applied. */
-    static final long LOOK_AGAIN_MILLIS = 1_000;
+    static final long RETRY_MILLIS = 1_000;
 
     /** A newly granted lease, and the first revision that contains it. */
-    private record Granted(long leaseId, long revision) {}
+    private record NewLease(long leaseId, long revision) {}
 
-    private final ExpiryIndex index = new ExpiryIndex();
-    private final Queue<Granted> granted = new ConcurrentLinkedQueue<>();
-    private volatile boolean leads;
+    private final LeaseExpiryIndex index = new LeaseExpiryIndex();
+    private final Queue<NewLease> granted = new ConcurrentLinkedQueue<>();
+    private volatile boolean isLeader;
     private boolean more;
     private long term;
 
     /** Queues the leases that a command granted, for indexing on the next tick. */
     public void changed(ChangeSet changes) {
-        if (!leads) {
+        if (!isLeader) {
             return;
         }
-        for (Change change : changes.changes()) {
+        for (InstanceChange change : changes.changes()) {
             if (change.after() != null
                     && (change.before() == null
                             || change.before().instance().leaseId()
                                     != change.after().instance().leaseId())) {
-                granted.add(new Granted(change.after().instance().leaseId(), changes.revision()));
+                granted.add(new NewLease(change.after().instance().leaseId(), changes.revision()));
             }
         }
     }
@@ -69,7 +69,7 @@ public final class LeaseExpirer implements LeaderDuty {
     @Override
     public void beginTerm(long newTerm, Supplier<CatalogView> current) {
         granted.clear();
-        leads = true;
+        isLeader = true;
         term = newTerm;
         index.clear();
         // A view is published before its changes are reported, so a lease missing from a view taken after the leader
@@ -77,24 +77,24 @@ public final class LeaseExpirer implements LeaderDuty {
         CatalogView view = current.get();
         for (Lease lease : view.image().leases().values()) {
             if (lease.ttlMillis() != InstanceSpec.NO_TTL) {
-                index.add(lease.id(), nextLookMillis(lease, view));
+                index.add(lease.id(), nextCheckMillis(lease, view));
             }
         }
     }
 
     @Override
     public void endTerm() {
-        leads = false;
+        isLeader = false;
         more = false;
         granted.clear();
         index.clear();
     }
 
     @Override
-    public List<Command> due(CatalogView view, long timeMillis) {
+    public List<Command> dueCommands(CatalogView view, long timeMillis) {
         addGranted(view);
         List<LeaseRef> due = new ArrayList<>();
-        index.poll(timeMillis, MAX_LOOKS, leaseId -> look(leaseId, view, timeMillis, due));
+        index.poll(timeMillis, MAX_PER_ENTRY, leaseId -> check(leaseId, view, timeMillis, due));
         more = index.isDue(timeMillis);
         return due.isEmpty() ? List.of() : List.of(new ExpireLeases(term, due));
     }
@@ -106,60 +106,60 @@ public final class LeaseExpirer implements LeaderDuty {
 
     private void addGranted(CatalogView view) {
         // A lease granted after this view was published is not in the view, and stays queued for the next one.
-        for (Granted first = granted.peek();
+        for (NewLease first = granted.peek();
                 first != null && first.revision() <= view.image().revision();
                 first = granted.peek()) {
             granted.remove();
             view.findLease(first.leaseId())
                     .filter(lease -> lease.ttlMillis() != InstanceSpec.NO_TTL)
-                    .ifPresent(lease -> index.add(lease.id(), nextLookMillis(lease, view)));
+                    .ifPresent(lease -> index.add(lease.id(), nextCheckMillis(lease, view)));
         }
     }
 
     /** Returns the number of scheduled expiry checks, which is about one per lease. */
-    int planned() {
+    int scheduledChecks() {
         return index.size();
     }
 
-    private void look(long leaseId, CatalogView view, long timeMillis, List<LeaseRef> due) {
+    private void check(long leaseId, CatalogView view, long timeMillis, List<LeaseRef> due) {
         Lease lease = view.findLease(leaseId).orElse(null);
         if (lease == null) {
             return; // the lease has been removed since it was scheduled
         }
-        long nextMillis = nextLookMillis(lease, view);
+        long nextMillis = nextCheckMillis(lease, view);
         if (nextMillis <= timeMillis) {
             due.add(new LeaseRef(leaseId, lease.renewals()));
-            nextMillis = timeMillis + LOOK_AGAIN_MILLIS;
+            nextMillis = timeMillis + RETRY_MILLIS;
         }
         index.add(leaseId, nextMillis);
     }
 
     /** Returns the registry time of the next check of a lease: its expiry, or the removal of its already expired instance. */
-    private static long nextLookMillis(Lease lease, CatalogView view) {
+    private static long nextCheckMillis(Lease lease, CatalogView view) {
         Instance instance = view.find(lease.key())
                 .map(found -> found.instance())
-                .filter(found -> found.leaseId() == lease.id() && found.lapsed())
+                .filter(found -> found.leaseId() == lease.id() && found.expired())
                 .orElse(null);
         if (instance == null) {
-            return lease.lapsesAtMillis(view.image().scalars().graceUntilMillis());
+            return lease.expiresAtMillis(view.image().scalars().graceUntilMillis());
         }
         // Check at least once per TTL, so that the next expiry is detected in time if the lease is renewed meanwhile.
         long nextTtlMillis = view.image().timeMillis() + lease.ttlMillis();
         if (instance.spec().removeAfterMillis() == InstanceSpec.NEVER_REMOVE) {
             return nextTtlMillis;
         }
-        Hold hold = view.image().holds().get(lease.key().service());
+        PreservedService hold = view.image().preserved().get(lease.key().service());
         if (hold != null) {
             return Math.min(
-                    nextTtlMillis, nextLookAtHeldMillis(hold, view.image().timeMillis()));
+                    nextTtlMillis, nextPreservedCheckMillis(hold, view.image().timeMillis()));
         }
         return Math.min(
-                nextTtlMillis, instance.lapsedAtMillis() + instance.spec().removeAfterMillis());
+                nextTtlMillis, instance.expiredAtMillis() + instance.spec().removeAfterMillis());
     }
 
     /** Returns the time of the next check during self-preservation: its scheduled end, or sooner, because an early end is not reported. */
-    private static long nextLookAtHeldMillis(Hold hold, long timeMillis) {
-        long overMillis = hold.untilMillis() + HOLD_ENDED_MILLIS;
-        return Math.min(timeMillis + LOOK_AT_HELD_MILLIS, Math.max(timeMillis + LOOK_AGAIN_MILLIS, overMillis));
+    private static long nextPreservedCheckMillis(PreservedService hold, long timeMillis) {
+        long overMillis = hold.untilMillis() + PRESERVATION_SLACK_MILLIS;
+        return Math.min(timeMillis + PRESERVED_POLL_MILLIS, Math.max(timeMillis + RETRY_MILLIS, overMillis));
     }
 }

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.lease;
 
+import io.serviceregistry.node.core.command.CommandOutcome.Renewed;
+import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Outcome.Renewed;
 import io.serviceregistry.node.core.command.RenewLeases;
-import io.serviceregistry.node.core.command.Result;
-import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
-import io.serviceregistry.node.replication.Writes;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.write.CommandSubmitter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,20 +27,20 @@ public final class RenewalBatcher {
     /** Maximum number of queued lease renewals, equal to ten full commands per tick. Further renewals are rejected. */
     static final int MAX_WAITING_LEASES = 1_000_000;
 
-    private static final Duration BUDGET = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private record Waiter(long[] leaseIds, long rightsBefore, CompletableFuture<Result> done) {}
+    private record Waiter(long[] leaseIds, long accessRevision, CompletableFuture<CommandResult> done) {}
 
-    private final Writes writes;
+    private final CommandSubmitter writes;
     private final Object lock = new Object();
     private List<Waiter> waiting = new ArrayList<>();
     private int waitingLeases;
-    private long refused;
+    private long rejected;
     private final LongAdder renewals = new LongAdder();
     private final LongAdder batches = new LongAdder();
     private volatile Runnable onFirstWaiting = () -> {};
 
-    public RenewalBatcher(Writes writes) {
+    public RenewalBatcher(CommandSubmitter writes) {
         this.writes = writes;
     }
 
@@ -57,29 +57,29 @@ public final class RenewalBatcher {
      *
      * @param leaseIds distinct ids in ascending order, at most {@link RenewLeases#MAX_LEASES}; the caller must not modify the array
      *     afterwards
-     * @return a future for a {@link Renewed} outcome that lists only these leases; it fails as described in {@link Writes}
+     * @return a future for a {@link Renewed} outcome that lists only these leases; it fails as described in {@link CommandSubmitter}
      */
-    public CompletableFuture<Result> renew(long[] leaseIds) {
-        return renew(leaseIds, RenewLeases.ANY_RIGHTS);
+    public CompletableFuture<CommandResult> renew(long[] leaseIds) {
+        return renew(leaseIds, RenewLeases.ANY_POLICY);
     }
 
-    /** Queues leases for a renewal that is rejected if permissions have changed meanwhile. See {@link RenewLeases#rightsBefore}. */
-    public CompletableFuture<Result> renew(long[] leaseIds, long rightsBefore) {
+    /** Queues leases for a renewal that is rejected if permissions have changed meanwhile. See {@link RenewLeases#policyBefore}. */
+    public CompletableFuture<CommandResult> renew(long[] leaseIds, long accessRevision) {
         if (leaseIds.length > RenewLeases.MAX_LEASES) {
             // Fail only this caller now; during the tick, the exception would fail the renewals of all callers.
             throw new IllegalArgumentException(
                     "leaseIds.length: " + leaseIds.length + " (expected: <= " + RenewLeases.MAX_LEASES + ')');
         }
-        CompletableFuture<Result> done = new CompletableFuture<>();
+        CompletableFuture<CommandResult> done = new CompletableFuture<>();
         boolean first;
         synchronized (lock) {
             if (waitingLeases + leaseIds.length > MAX_WAITING_LEASES) {
-                refused += leaseIds.length;
+                rejected += leaseIds.length;
                 done.completeExceptionally(new NotProposedException(Reason.OVERLOADED));
                 return done;
             }
             first = waiting.isEmpty();
-            waiting.add(new Waiter(leaseIds, rightsBefore, done));
+            waiting.add(new Waiter(leaseIds, accessRevision, done));
             waitingLeases += leaseIds.length;
         }
         if (first) {
@@ -90,29 +90,29 @@ public final class RenewalBatcher {
 
     /** Submits the queued renewals to the log. Called once per tick, by one thread. */
     public void tick() {
-        List<Waiter> gathered;
+        List<Waiter> batch;
         synchronized (lock) {
-            gathered = waiting;
+            batch = waiting;
             waiting = new ArrayList<>();
             waitingLeases = 0;
         }
-        gathered.stream()
-                .collect(Collectors.groupingBy(Waiter::rightsBefore, TreeMap::new, Collectors.toList()))
+        batch.stream()
+                .collect(Collectors.groupingBy(Waiter::accessRevision, TreeMap::new, Collectors.toList()))
                 .values()
                 .forEach(this::writeInParts);
     }
 
-    private void writeInParts(List<Waiter> gathered) {
+    private void writeInParts(List<Waiter> batch) {
         int from = 0;
-        while (from < gathered.size()) {
+        while (from < batch.size()) {
             int to = from;
             int size = 0;
-            while (to < gathered.size()
-                    && (to == from || size + gathered.get(to).leaseIds().length <= RenewLeases.MAX_LEASES)) {
-                size += gathered.get(to).leaseIds().length;
+            while (to < batch.size()
+                    && (to == from || size + batch.get(to).leaseIds().length <= RenewLeases.MAX_LEASES)) {
+                size += batch.get(to).leaseIds().length;
                 to++;
             }
-            write(gathered.subList(from, to), size);
+            write(batch.subList(from, to), size);
             from = to;
         }
     }
@@ -128,9 +128,9 @@ public final class RenewalBatcher {
     }
 
     /** Returns the number of renewals rejected because too many were queued. */
-    public long refused() {
+    public long rejected() {
         synchronized (lock) {
-            return refused;
+            return rejected;
         }
     }
 
@@ -142,16 +142,16 @@ public final class RenewalBatcher {
             at += waiter.leaseIds().length;
         }
         RenewLeases command =
-                new RenewLeases(sortedDistinct(leaseIds), waiters.get(0).rightsBefore());
+                new RenewLeases(sortedDistinct(leaseIds), waiters.get(0).accessRevision());
         renewals.add(size);
         batches.increment();
-        var unused = writes.submit(Lane.RENEWAL, LoggedCommand.internal(command), BUDGET)
+        var unused = writes.submit(WritePriority.RENEWAL, LoggedCommand.internal(command), TIMEOUT)
                 .whenComplete((result, failure) -> {
                     for (Waiter waiter : waiters) {
                         if (failure != null) {
                             waiter.done().completeExceptionally(failure);
                         } else {
-                            waiter.done().complete(own(result, waiter.leaseIds()));
+                            waiter.done().complete(filterFor(result, waiter.leaseIds()));
                         }
                     }
                 });
@@ -159,28 +159,28 @@ public final class RenewalBatcher {
 
     private static long[] sortedDistinct(long[] values) {
         Arrays.sort(values);
-        int kept = 0;
+        int count = 0;
         for (int i = 0; i < values.length; i++) {
             if (i == 0 || values[i] != values[i - 1]) {
-                values[kept++] = values[i];
+                values[count++] = values[i];
             }
         }
-        return kept == values.length ? values : Arrays.copyOf(values, kept);
+        return count == values.length ? values : Arrays.copyOf(values, count);
     }
 
-    private static Result own(Result all, long[] leaseIds) {
+    private static CommandResult filterFor(CommandResult all, long[] leaseIds) {
         if (!(all.outcome() instanceof Renewed renewed)) {
             return all;
         }
-        return new Result(
+        return new CommandResult(
                 all.position(),
                 new Renewed(
-                        own(renewed.recovered(), leaseIds),
-                        own(renewed.replaced(), leaseIds),
-                        own(renewed.unknown(), leaseIds)));
+                        filterFor(renewed.recovered(), leaseIds),
+                        filterFor(renewed.replaced(), leaseIds),
+                        filterFor(renewed.unknown(), leaseIds)));
     }
 
-    private static List<Long> own(List<Long> all, long[] leaseIds) {
+    private static List<Long> filterFor(List<Long> all, long[] leaseIds) {
         return all.isEmpty()
                 ? all
                 : all.stream()

@@ -17,18 +17,18 @@ public final class LostDiskAdvice {
      * @param self the state of the waiting node
      * @param others the states of the other nodes that responded
      */
-    public static String of(Standing self, Collection<Standing> others) {
+    public static String of(MembershipInfo self, Collection<MembershipInfo> others) {
         if (self.record().isRestored()) {
             return "";
         }
         List<String> empty = Stream.concat(Stream.of(self), others.stream())
                 .filter(node ->
-                        node.record().phase() == Phase.NEW && !node.record().isRestored())
-                .map(Standing::nodeId)
+                        node.record().phase() == NodePhase.NEW && !node.record().isRestored())
+                .map(MembershipInfo::nodeId)
                 .sorted()
                 .toList();
-        List<Standing> members = others.stream()
-                .filter(node -> node.record().phase() != Phase.NEW)
+        List<MembershipInfo> members = others.stream()
+                .filter(node -> node.record().phase() != NodePhase.NEW)
                 .toList();
         boolean noMajority = 2 * empty.size() >= self.configured().size();
         String lost = String.join(", ", empty);
@@ -38,9 +38,9 @@ public final class LostDiskAdvice {
                     : "";
         }
         String replace = "registryctl members replace " + self.nodeId();
-        boolean wasFounder =
-                members.stream().anyMatch(member -> member.record().founders().containsKey(self.nodeId()));
-        if (!wasFounder) {
+        boolean wasBootstrapNode = members.stream()
+                .anyMatch(member -> member.record().bootstrapNodes().containsKey(self.nodeId()));
+        if (!wasBootstrapNode) {
             return "run registryctl members add for a new node, or " + replace + " for a member that has lost its disk"
                     + (noMajority ? "; if a majority of the disks is lost, " + SALVAGE : "");
         }

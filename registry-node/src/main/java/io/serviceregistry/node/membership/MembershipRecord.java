@@ -9,32 +9,37 @@ import java.util.TreeMap;
  * The membership state of a node, as stored in its data directory.
  *
  * @param incarnation the random id of the data directory; a node that lost its directory gets a new one
- * @param founders the nodes that bootstrapped the cluster, each with its incarnation at that time; empty while the node is new, and never
+ * @param bootstrapNodes the nodes that bootstrapped the cluster, each with its incarnation at that time; empty while the node is new, and never
  *     changed afterwards
  * @param restored the fingerprint of the state that the directory was restored to from a backup, or {@link #NOT_RESTORED}. Never changes
  * @param replacing true while this directory is replacing a lost one, until the node is a voter again. Not sent to other nodes
  */
 public record MembershipRecord(
-        String incarnation, Phase phase, SortedMap<String, String> founders, String restored, boolean replacing) {
+        String incarnation,
+        NodePhase phase,
+        SortedMap<String, String> bootstrapNodes,
+        String restored,
+        boolean replacing) {
     public static final String NOT_RESTORED = "";
 
     public MembershipRecord {
-        founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
+        bootstrapNodes = Collections.unmodifiableSortedMap(new TreeMap<>(bootstrapNodes));
     }
 
     /** Creates the record of a data directory that is not replacing a lost one. */
-    public MembershipRecord(String incarnation, Phase phase, SortedMap<String, String> founders, String restored) {
-        this(incarnation, phase, founders, restored, false);
+    public MembershipRecord(
+            String incarnation, NodePhase phase, SortedMap<String, String> bootstrapNodes, String restored) {
+        this(incarnation, phase, bootstrapNodes, restored, false);
     }
 
     /** Creates the record of a data directory that was not restored from a backup. */
-    public MembershipRecord(String incarnation, Phase phase, SortedMap<String, String> founders) {
-        this(incarnation, phase, founders, NOT_RESTORED);
+    public MembershipRecord(String incarnation, NodePhase phase, SortedMap<String, String> bootstrapNodes) {
+        this(incarnation, phase, bootstrapNodes, NOT_RESTORED);
     }
 
     /** Returns the record of a data directory that has just been restored from a backup. */
     public static MembershipRecord restored(String incarnation, String fingerprint) {
-        return new MembershipRecord(incarnation, Phase.NEW, new TreeMap<>(), fingerprint);
+        return new MembershipRecord(incarnation, NodePhase.NEW, new TreeMap<>(), fingerprint);
     }
 
     /** Returns true if the data directory was restored from a backup. */
@@ -44,25 +49,25 @@ public record MembershipRecord(
 
     /** Returns the record of a newly created data directory. */
     public static MembershipRecord fresh(String incarnation) {
-        return new MembershipRecord(incarnation, Phase.NEW, new TreeMap<>());
+        return new MembershipRecord(incarnation, NodePhase.NEW, new TreeMap<>());
     }
 
     /** Returns a copy for a node that bootstraps the cluster. */
-    public MembershipRecord founding(Map<String, String> founders) {
-        return new MembershipRecord(incarnation, Phase.FOUNDER, new TreeMap<>(founders), restored);
+    public MembershipRecord asBootstrapNode(Map<String, String> bootstrapNodes) {
+        return new MembershipRecord(incarnation, NodePhase.FOUNDER, new TreeMap<>(bootstrapNodes), restored);
     }
 
     /** Returns a copy for a node that was invited to an existing cluster. */
-    public MembershipRecord joining(Map<String, String> founders) {
-        return new MembershipRecord(incarnation, Phase.JOINED, new TreeMap<>(founders), restored, replacing);
+    public MembershipRecord asJoined(Map<String, String> bootstrapNodes) {
+        return new MembershipRecord(incarnation, NodePhase.JOINED, new TreeMap<>(bootstrapNodes), restored, replacing);
     }
 
     public MembershipRecord withReplacing(boolean replacing) {
-        return new MembershipRecord(incarnation, phase, founders, restored, replacing);
+        return new MembershipRecord(incarnation, phase, bootstrapNodes, restored, replacing);
     }
 
     /** Returns a copy for a node that was removed from the cluster. */
-    public MembershipRecord removed() {
-        return new MembershipRecord(incarnation, Phase.REMOVED, founders, restored);
+    public MembershipRecord asRemoved() {
+        return new MembershipRecord(incarnation, NodePhase.REMOVED, bootstrapNodes, restored);
     }
 }

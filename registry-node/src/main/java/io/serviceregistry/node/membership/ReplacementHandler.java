@@ -1,14 +1,14 @@
 package io.serviceregistry.node.membership;
 
-import io.serviceregistry.node.config.MembershipConfig;
-import io.serviceregistry.node.membership.Replacement.Inspection;
-import io.serviceregistry.node.membership.Replacement.Stage;
-import io.serviceregistry.node.membership.ReplacementCalls.Done;
-import io.serviceregistry.node.membership.ReplacementCalls.Eligible;
-import io.serviceregistry.node.membership.ReplacementCalls.Pending;
-import io.serviceregistry.node.membership.ReplacementCalls.Redirect;
-import io.serviceregistry.node.membership.ReplacementCalls.Request;
-import io.serviceregistry.node.membership.ReplacementCalls.Response;
+import io.serviceregistry.node.config.cluster.MembershipConfig;
+import io.serviceregistry.node.membership.MemberReplacement.Inspection;
+import io.serviceregistry.node.membership.MemberReplacement.Progress;
+import io.serviceregistry.node.membership.ReplacementClient.Done;
+import io.serviceregistry.node.membership.ReplacementClient.Eligible;
+import io.serviceregistry.node.membership.ReplacementClient.Pending;
+import io.serviceregistry.node.membership.ReplacementClient.Redirect;
+import io.serviceregistry.node.membership.ReplacementClient.Request;
+import io.serviceregistry.node.membership.ReplacementClient.Response;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param enabled this node's {@code membership.auto-replace}; if false, only operators can change the members
  */
-public record ReplacementHandler(ClusterChanges changes, boolean enabled) {
+public record ReplacementHandler(MembershipChanger changes, boolean enabled) {
     /** Handles a replacement request. The returned future never completes exceptionally. */
     public CompletableFuture<Response> handle(Request request) {
         if (!changes.consensus().isLeaderReady()) {
@@ -29,26 +29,27 @@ public record ReplacementHandler(ClusterChanges changes, boolean enabled) {
         if (!enabled) {
             return pending(MembershipConfig.AUTO_REPLACE + " is false on the leader");
         }
-        Replacement replacement = new Replacement(changes, request.nodeId());
+        MemberReplacement replacement = new MemberReplacement(changes, request.nodeId());
         return replacement
                 .inspect()
                 .thenCompose(found -> resume(replacement, found, request))
-                .exceptionally(failure -> new Pending(ClusterChanges.because(failure)));
+                .exceptionally(failure -> new Pending(MembershipChanger.reasonOf(failure)));
     }
 
-    private static CompletableFuture<Response> resume(Replacement replacement, Inspection found, Request request) {
+    private static CompletableFuture<Response> resume(
+            MemberReplacement replacement, Inspection found, Request request) {
         if (!found.incarnation().equals(request.incarnation())) {
             return pending("another process runs as " + request.nodeId() + " at "
                     + found.member().peer());
         }
-        if (found.stage() == Stage.INTACT) {
+        if (found.stage() == Progress.INTACT) {
             return CompletableFuture.completedFuture(new Done());
         }
         if (request.confirmed()) {
             return replacement.resume(found).thenApply(done -> new Done());
         }
         // A node that an operator has removed must not rejoin automatically.
-        return found.stage() == Stage.LOST
+        return found.stage() == Progress.LOST
                 ? CompletableFuture.completedFuture(new Eligible())
                 : pending(request.nodeId() + " is not a member");
     }

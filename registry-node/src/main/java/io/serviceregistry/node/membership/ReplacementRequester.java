@@ -1,13 +1,13 @@
 package io.serviceregistry.node.membership;
 
-import io.serviceregistry.node.config.Address;
-import io.serviceregistry.node.config.Cluster;
-import io.serviceregistry.node.membership.ReplacementCalls.Done;
-import io.serviceregistry.node.membership.ReplacementCalls.Eligible;
-import io.serviceregistry.node.membership.ReplacementCalls.Pending;
-import io.serviceregistry.node.membership.ReplacementCalls.Redirect;
-import io.serviceregistry.node.membership.ReplacementCalls.Request;
-import io.serviceregistry.node.membership.ReplacementCalls.Response;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.membership.ReplacementClient.Done;
+import io.serviceregistry.node.membership.ReplacementClient.Eligible;
+import io.serviceregistry.node.membership.ReplacementClient.Pending;
+import io.serviceregistry.node.membership.ReplacementClient.Redirect;
+import io.serviceregistry.node.membership.ReplacementClient.Request;
+import io.serviceregistry.node.membership.ReplacementClient.Response;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,51 +30,55 @@ public final class ReplacementRequester {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementRequester.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private final Membership membership;
-    private final ReplacementCalls calls;
+    private final LocalMembership membership;
+    private final ReplacementClient client;
     private final Clock clock;
-    private final Executor mayBlock;
+    private final Executor blockingExecutor;
 
     /** The peer addresses of the configured nodes, and of the leaders to which they have redirected. */
-    private final Map<String, Address> targets = new ConcurrentHashMap<>();
+    private final Map<String, HostPort> targets = new ConcurrentHashMap<>();
 
     private final Set<String> inFlight = ConcurrentHashMap.newKeySet();
     private volatile long nextNanos;
-    private volatile String obstacle = "";
+    private volatile String pendingReason = "";
 
-    /** Creates a requester that writes to the disk through {@code mayBlock}. */
+    /** Creates a requester that writes to the disk through {@code blockingExecutor}. */
     public ReplacementRequester(
-            Cluster configured, Membership membership, ReplacementCalls calls, Clock clock, Executor mayBlock) {
+            ClusterTopology configured,
+            LocalMembership membership,
+            ReplacementClient client,
+            Clock clock,
+            Executor blockingExecutor) {
         this.membership = membership;
-        this.calls = calls;
+        this.client = client;
         this.clock = clock;
-        this.mayBlock = mayBlock;
+        this.blockingExecutor = blockingExecutor;
         this.nextNanos = clock.monotonicNanos();
         configured.members().forEach(member -> targets.put(member.id(), member.peer()));
     }
 
     /** Sends a replacement request to each other node that has none in flight, at most once a second. Only the leader acts on it. */
     public void poll() {
-        Standing self = membership.standing();
+        MembershipInfo self = membership.info();
         MembershipRecord record = self.record();
         long now = clock.monotonicNanos();
-        if (now - nextNanos < 0 || (record.phase() != Phase.NEW && !record.replacing())) {
+        if (now - nextNanos < 0 || (record.phase() != NodePhase.NEW && !record.replacing())) {
             return;
         }
         nextNanos = now + INTERVAL.toNanos();
         Request request = new Request(self.nodeId(), record.incarnation(), record.replacing());
         targets.forEach((target, address) -> {
             if (!target.equals(self.nodeId()) && inFlight.add(target)) {
-                var unused = calls.request(target, address, request)
-                        .thenAcceptAsync(this::handle, mayBlock)
+                var unused = client.request(target, address, request)
+                        .thenAcceptAsync(this::handle, blockingExecutor)
                         .whenComplete((done, failure) -> inFlight.remove(target));
             }
         });
     }
 
     /** Returns the leader's latest reason for not replacing this node, or an empty string. */
-    public String obstacle() {
-        return obstacle;
+    public String pendingReason() {
+        return pendingReason;
     }
 
     private void handle(Response response) {
@@ -83,12 +87,12 @@ public final class ReplacementRequester {
                 targets.put(redirect.leaderId(), redirect.address());
             } else if (response instanceof Eligible) {
                 membership.startReplacement();
-                obstacle = "";
+                pendingReason = "";
                 nextNanos = clock.monotonicNanos();
             } else if (response instanceof Done) {
                 membership.finishReplacement();
             } else if (response instanceof Pending pending && !pending.reason().isEmpty()) {
-                obstacle = pending.reason();
+                pendingReason = pending.reason();
             }
         } catch (IOException e) {
             LOG.warn("Failed to record the progress of this node's replacement: {}", e.toString());

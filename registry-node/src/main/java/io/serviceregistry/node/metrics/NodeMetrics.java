@@ -5,8 +5,8 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.serviceregistry.node.metrics.Exposition.Format;
 import io.serviceregistry.node.metrics.Metric.Kind;
+import io.serviceregistry.node.metrics.ScrapeResponse.Format;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,10 +31,10 @@ public final class NodeMetrics implements AutoCloseable {
             .toArray(Duration[]::new);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final ProcessMeters process = new ProcessMeters(registry);
+    private final ProcessMetrics process = new ProcessMetrics(registry);
 
     /** Strong references to the counters' suppliers, which Micrometer references only weakly. */
-    private final List<LongSupplier> counted = new CopyOnWriteArrayList<>();
+    private final List<LongSupplier> counterSources = new CopyOnWriteArrayList<>();
 
     private final List<Runnable> beforeScrapes = new CopyOnWriteArrayList<>();
 
@@ -52,7 +52,7 @@ public final class NodeMetrics implements AutoCloseable {
     /** Registers a counter whose value {@code count} supplies. */
     public void counter(Metric metric, LongSupplier count, String... tags) {
         require(metric, metric.kind() == Kind.COUNTER);
-        counted.add(count);
+        counterSources.add(count);
         FunctionCounter.builder(metric.meter(), count, LongSupplier::getAsLong)
                 .description(metric.description())
                 .tags(tags)
@@ -70,12 +70,12 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** Adds an action that the scraping thread runs before each scrape, for example to read a value that several gauges share. */
-    public void beforeEachScrape(Runnable look) {
-        beforeScrapes.add(look);
+    public void beforeEachScrape(Runnable action) {
+        beforeScrapes.add(action);
     }
 
     /** Returns all current metrics in the format that the Accept header prefers. Takes milliseconds: do not call it on an event loop. */
-    public Exposition scrape(String accept) {
+    public ScrapeResponse scrape(String accept) {
         Format format = Format.preferred(accept);
         beforeScrapes.forEach(Runnable::run);
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -84,7 +84,7 @@ public final class NodeMetrics implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new Exposition(format, body.toByteArray());
+        return new ScrapeResponse(format, body.toByteArray());
     }
 
     /** Removes the JVM listeners and closes the registry. */

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.peer;
 
-import io.serviceregistry.node.config.Address;
-import io.serviceregistry.node.membership.AddressCalls;
-import io.serviceregistry.node.membership.AddressEntry;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.membership.address.AddressEntry;
+import io.serviceregistry.node.membership.address.AddressGossipClient;
+import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.time.Clock;
-import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.ExchangeAddressesRequest;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
 import io.serviceregistry.proto.peer.v1.Origin;
@@ -17,21 +17,21 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Exchanges address book entries with other nodes over gRPC. */
-public final class AddressGrpcClient implements AddressCalls {
+public final class AddressGrpcClient implements AddressGossipClient {
     /**
      * Maximum age of a connection. Any node may respond on it, so the client cannot detect that the host name now resolves to another host.
      */
     private static final Duration MAX_LINK_AGE = Duration.ofSeconds(30);
 
     private final Origin origin;
-    private final Tls tls;
+    private final NodeTls tls;
     private final Clock clock;
-    private final Map<Address, PeerLink> links = new HashMap<>();
+    private final Map<HostPort, PeerChannel> links = new HashMap<>();
     private long renewedAtNanos;
     private boolean closed;
 
     /** Creates a client that connects lazily, on the first call. */
-    public AddressGrpcClient(String clusterId, String nodeId, Tls tls, Clock clock) {
+    public AddressGrpcClient(String clusterId, String nodeId, NodeTls tls, Clock clock) {
         this.origin =
                 Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
         this.tls = tls;
@@ -40,7 +40,7 @@ public final class AddressGrpcClient implements AddressCalls {
     }
 
     @Override
-    public synchronized void keep(Set<Address> addresses) {
+    public synchronized void retainConnections(Set<HostPort> addresses) {
         long nowNanos = clock.monotonicNanos();
         boolean renew = nowNanos - renewedAtNanos >= MAX_LINK_AGE.toNanos();
         if (renew) {
@@ -57,22 +57,22 @@ public final class AddressGrpcClient implements AddressCalls {
 
     @Override
     public synchronized CompletableFuture<List<AddressEntry>> exchange(
-            Address address, Collection<AddressEntry> entries, Duration timeout) {
+            HostPort address, Collection<AddressEntry> entries, Duration timeout) {
         if (closed) {
             return CompletableFuture.failedFuture(new IllegalStateException("the node is stopping"));
         }
         ExchangeAddressesRequest request = ExchangeAddressesRequest.newBuilder()
                 .setOrigin(origin)
-                .addAllEntries(AddressMapper.toSchema(entries))
+                .addAllEntries(AddressEntryMapper.toSchema(entries))
                 .build();
-        return links.computeIfAbsent(address, to -> new PeerLink(Tls.ANY_NODE, to, tls, clock))
+        return links.computeIfAbsent(address, to -> new PeerChannel(NodeTls.ANY_NODE, to, tls, clock))
                 .call(MembershipServiceGrpc.getExchangeAddressesMethod(), request, timeout)
-                .thenApply(response -> AddressMapper.fromSchema(response.getEntriesList()));
+                .thenApply(response -> AddressEntryMapper.fromSchema(response.getEntriesList()));
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        links.values().forEach(PeerLink::close);
+        links.values().forEach(PeerChannel::close);
     }
 }

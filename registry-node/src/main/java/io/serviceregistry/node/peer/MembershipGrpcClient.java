@@ -2,12 +2,12 @@ package io.serviceregistry.node.peer;
 
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
-import io.serviceregistry.node.config.Address;
-import io.serviceregistry.node.door.NodeStatusMapper;
-import io.serviceregistry.node.membership.Introductions;
-import io.serviceregistry.node.membership.Standing;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.membership.MembershipClient;
+import io.serviceregistry.node.membership.MembershipInfo;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.protocol.common.NodeStatusMapper;
 import io.serviceregistry.node.time.Clock;
-import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
 import io.serviceregistry.proto.peer.v1.InviteRequest;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
@@ -24,37 +24,41 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Queries the membership state of other nodes, and invites new nodes, over gRPC. Thread-safe and non-blocking. */
-public final class MembershipGrpcClient implements Introductions {
+public final class MembershipGrpcClient implements MembershipClient {
     private final Origin origin;
-    private final Map<String, PeerLink> links = new TreeMap<>();
+    private final Map<String, PeerChannel> links = new TreeMap<>();
 
     /** Creates a client for the given peer addresses, keyed by node id. Connects lazily, on the first call. */
-    public MembershipGrpcClient(String clusterId, String nodeId, Map<String, Address> nodes, Tls tls, Clock clock) {
-        this(clusterId, nodeId, nodes, (node, address) -> new PeerLink(node, address, tls, clock));
+    public MembershipGrpcClient(
+            String clusterId, String nodeId, Map<String, HostPort> nodes, NodeTls tls, Clock clock) {
+        this(clusterId, nodeId, nodes, (node, address) -> new PeerChannel(node, address, tls, clock));
     }
 
     /** Creates a client with a custom connection factory. */
     MembershipGrpcClient(
-            String clusterId, String nodeId, Map<String, Address> nodes, BiFunction<String, Address, PeerLink> link) {
+            String clusterId,
+            String nodeId,
+            Map<String, HostPort> nodes,
+            BiFunction<String, HostPort, PeerChannel> link) {
         this.origin =
                 Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
         nodes.forEach((node, address) -> links.put(node, link.apply(node, address)));
     }
 
     @Override
-    public CompletableFuture<Standing> introduce(String nodeId, Duration timeout) {
+    public CompletableFuture<MembershipInfo> fetchInfo(String nodeId, Duration timeout) {
         return link(nodeId)
                 .call(
                         MembershipServiceGrpc.getIntroduceMethod(),
                         IntroduceRequest.newBuilder().setOrigin(origin).build(),
                         timeout)
                 .thenApply(response -> {
-                    Standing standing = StandingMapper.fromSchema(response.getStanding());
-                    if (!standing.nodeId().equals(nodeId)) {
+                    MembershipInfo info = MembershipInfoMapper.fromSchema(response.getStanding());
+                    if (!info.nodeId().equals(nodeId)) {
                         throw new IllegalStateException(
-                                "the peer address of " + nodeId + " is served by " + standing.nodeId());
+                                "the peer address of " + nodeId + " is served by " + info.nodeId());
                     }
-                    return standing;
+                    return info;
                 });
     }
 
@@ -62,13 +66,13 @@ public final class MembershipGrpcClient implements Introductions {
      * Returns the membership state of the node at the address of {@code nodeId}, without verifying its id. Completes exceptionally if no
      * node of the cluster responds in time.
      */
-    public CompletableFuture<Standing> whoever(String nodeId, Duration timeout) {
+    public CompletableFuture<MembershipInfo> fetchInfoOfAnyNode(String nodeId, Duration timeout) {
         return link(nodeId)
                 .call(
                         MembershipServiceGrpc.getIntroduceMethod(),
                         IntroduceRequest.newBuilder().setOrigin(origin).build(),
                         timeout)
-                .thenApply(response -> StandingMapper.fromSchema(response.getStanding()));
+                .thenApply(response -> MembershipInfoMapper.fromSchema(response.getStanding()));
     }
 
     @Override
@@ -93,11 +97,15 @@ public final class MembershipGrpcClient implements Introductions {
 
     @Override
     public CompletableFuture<Void> invite(
-            String nodeId, String incarnation, Map<String, String> founders, boolean replacement, Duration timeout) {
+            String nodeId,
+            String incarnation,
+            Map<String, String> bootstrapNodes,
+            boolean replacement,
+            Duration timeout) {
         InviteRequest request = InviteRequest.newBuilder()
                 .setOrigin(origin)
                 .setIncarnation(incarnation)
-                .putAllFounders(founders)
+                .putAllFounders(bootstrapNodes)
                 .setReplacement(replacement)
                 .build();
         return link(nodeId)
@@ -105,8 +113,8 @@ public final class MembershipGrpcClient implements Introductions {
                 .thenApply(response -> null);
     }
 
-    private PeerLink link(String nodeId) {
-        PeerLink link = links.get(nodeId);
+    private PeerChannel link(String nodeId) {
+        PeerChannel link = links.get(nodeId);
         if (link == null) {
             throw new IllegalArgumentException("nodeId: " + nodeId + " (expected: one of " + links.keySet() + ')');
         }
@@ -115,7 +123,7 @@ public final class MembershipGrpcClient implements Introductions {
 
     @Override
     public void close() {
-        links.values().forEach(PeerLink::close);
+        links.values().forEach(PeerChannel::close);
     }
 
     /** Returns the cluster id of a node that rejected a call because it belongs to another cluster, or empty for any other failure. */
@@ -126,7 +134,7 @@ public final class MembershipGrpcClient implements Introductions {
     }
 
     /** Returns true if a call failed with "connection refused" or "no route to host", as opposed to a timeout. */
-    public static boolean isNobodyThere(@Nullable Throwable failure) {
+    public static boolean isRefusedOrUnroutable(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectTimeoutException) {
                 return false;

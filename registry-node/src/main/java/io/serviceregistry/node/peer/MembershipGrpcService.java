@@ -3,9 +3,9 @@ package io.serviceregistry.node.peer;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.membership.AddressEntry;
-import io.serviceregistry.node.membership.InviteRefusedException;
-import io.serviceregistry.node.membership.Membership;
+import io.serviceregistry.node.membership.InviteRejectedException;
+import io.serviceregistry.node.membership.LocalMembership;
+import io.serviceregistry.node.membership.address.AddressEntry;
 import io.serviceregistry.proto.peer.v1.ExchangeAddressesRequest;
 import io.serviceregistry.proto.peer.v1.ExchangeAddressesResponse;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
@@ -29,7 +29,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
             Metadata.Key.of("registry-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
 
     private final String clusterId;
-    private final Membership membership;
+    private final LocalMembership membership;
     private final Supplier<? extends Collection<String>> voters;
     private final UnaryOperator<Collection<AddressEntry>> addresses;
     private final int supportedLevel;
@@ -44,7 +44,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
      */
     public MembershipGrpcService(
             String clusterId,
-            Membership membership,
+            LocalMembership membership,
             Supplier<? extends Collection<String>> voters,
             UnaryOperator<Collection<AddressEntry>> addresses,
             int supportedLevel) {
@@ -57,11 +57,11 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
 
     @Override
     public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> observer) {
-        if (refused(clusterId, request.getOrigin(), observer)) {
+        if (rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
         observer.onNext(IntroduceResponse.newBuilder()
-                .setStanding(StandingMapper.toSchema(membership.standing()))
+                .setStanding(MembershipInfoMapper.toSchema(membership.info()))
                 .addAllVoters(voters.get())
                 .setSupportedFeatureLevel(supportedLevel)
                 .build());
@@ -70,12 +70,12 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
 
     @Override
     public void invite(InviteRequest request, StreamObserver<InviteResponse> observer) {
-        if (refused(clusterId, request.getOrigin(), observer)) {
+        if (rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
         try {
             membership.accept(request.getIncarnation(), request.getFoundersMap(), request.getReplacement());
-        } catch (InviteRefusedException e) {
+        } catch (InviteRejectedException e) {
             observer.onError(
                     Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException());
             return;
@@ -92,18 +92,18 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
     @Override
     public void exchangeAddresses(
             ExchangeAddressesRequest request, StreamObserver<ExchangeAddressesResponse> observer) {
-        if (refused(clusterId, request.getOrigin(), observer)) {
+        if (rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
-        Collection<AddressEntry> known = addresses.apply(AddressMapper.fromSchema(request.getEntriesList()));
+        Collection<AddressEntry> known = addresses.apply(AddressEntryMapper.fromSchema(request.getEntriesList()));
         observer.onNext(ExchangeAddressesResponse.newBuilder()
-                .addAllEntries(AddressMapper.toSchema(known))
+                .addAllEntries(AddressEntryMapper.toSchema(known))
                 .build());
         observer.onCompleted();
     }
 
     /** Rejects the call if it comes from another cluster, and returns true in that case. */
-    static boolean refused(String clusterId, Origin origin, StreamObserver<?> observer) {
+    static boolean rejectIfOtherCluster(String clusterId, Origin origin, StreamObserver<?> observer) {
         if (origin.getClusterId().equals(clusterId)) {
             return false;
         }

@@ -1,16 +1,16 @@
 package io.serviceregistry.node.peer;
 
 import io.grpc.MethodDescriptor;
-import io.serviceregistry.node.config.Address;
-import io.serviceregistry.node.config.Cluster;
-import io.serviceregistry.node.config.Member;
-import io.serviceregistry.node.door.NodeStatusMapper;
-import io.serviceregistry.node.replication.Peers;
-import io.serviceregistry.node.replication.SupportedLevels;
-import io.serviceregistry.node.service.NodeStatus;
-import io.serviceregistry.node.service.PeerStatuses;
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.PeerStatusSource;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.protocol.common.NodeStatusMapper;
+import io.serviceregistry.node.replication.PeerFeatureLevels;
+import io.serviceregistry.node.replication.PeerTransport;
 import io.serviceregistry.node.time.Clock;
-import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
 import io.serviceregistry.proto.peer.v1.ExchangeRequest;
 import io.serviceregistry.proto.peer.v1.ExchangeResponse;
@@ -34,16 +34,16 @@ import org.jspecify.annotations.Nullable;
  * The gRPC client for requests to other nodes. Thread-safe and non-blocking. Futures complete on network threads, so callers must move any
  * substantial work to another executor.
  */
-public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevels, AutoCloseable {
+public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, PeerFeatureLevels, AutoCloseable {
     private final Origin origin;
-    private final Function<String, Optional<Address>> addresses;
-    private final Tls tls;
+    private final Function<String, Optional<HostPort>> addresses;
+    private final NodeTls tls;
     private final Clock clock;
     private final ConcurrentMap<String, Link> links = new ConcurrentHashMap<>();
 
     /** Creates a client that resolves the peer address of a node on every call, and connects lazily. */
     public PeerGrpcClient(
-            String clusterId, String nodeId, Function<String, Optional<Address>> addresses, Tls tls, Clock clock) {
+            String clusterId, String nodeId, Function<String, Optional<HostPort>> addresses, NodeTls tls, Clock clock) {
         this.origin =
                 Origin.newBuilder().setClusterId(clusterId).setNodeId(nodeId).build();
         this.addresses = addresses;
@@ -52,26 +52,26 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
     }
 
     /** Returns a client for the members of the given cluster. */
-    public static PeerGrpcClient of(Cluster cluster, String nodeId, Tls tls, Clock clock) {
-        return new PeerGrpcClient(cluster.id(), nodeId, id -> cluster.find(id).map(Member::peer), tls, clock);
+    public static PeerGrpcClient of(ClusterTopology cluster, String nodeId, NodeTls tls, Clock clock) {
+        return new PeerGrpcClient(cluster.id(), nodeId, id -> cluster.find(id).map(ClusterMember::peer), tls, clock);
     }
 
     @Override
     public CompletableFuture<List<ForwardedOutcome>> forward(
             String nodeId, List<ForwardedCommand> commands, Duration timeout) {
         ForwardRequest.Builder request = ForwardRequest.newBuilder();
-        commands.forEach(command -> request.addCommands(PeerMapper.toSchema(command)));
+        commands.forEach(command -> request.addCommands(PeerMessageMapper.toSchema(command)));
         return exchange(nodeId, ExchangeRequest.newBuilder().setForward(request), timeout)
                 .thenApply(response -> response.getForward().getOutcomesList().stream()
-                        .map(PeerMapper::fromSchema)
+                        .map(PeerMessageMapper::fromSchema)
                         .toList());
     }
 
     @Override
-    public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
+    public CompletableFuture<ReadIndexResult> readIndex(String nodeId, long term, Duration timeout) {
         ReadIndexRequest.Builder request = ReadIndexRequest.newBuilder().setTerm(term);
         return exchange(nodeId, ExchangeRequest.newBuilder().setReadIndex(request), timeout)
-                .thenApply(response -> PeerMapper.fromSchema(response.getReadIndex()));
+                .thenApply(response -> PeerMessageMapper.fromSchema(response.getReadIndex()));
     }
 
     @Override
@@ -95,7 +95,7 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
     }
 
     @Override
-    public CompletableFuture<NodeStatus> statusOf(String nodeId, Duration timeout) {
+    public CompletableFuture<NodeStatusReport> statusOf(String nodeId, Duration timeout) {
         PeerStatusRequest request =
                 PeerStatusRequest.newBuilder().setOrigin(origin).build();
         return call(nodeId, PeerServiceGrpc.getPeerStatusMethod(), request, timeout)
@@ -104,12 +104,12 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
 
     @Override
     public CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout) {
-        return statusOf(nodeId, timeout).thenApply(NodeStatus::supportedFeatureLevel);
+        return statusOf(nodeId, timeout).thenApply(NodeStatusReport::supportedFeatureLevel);
     }
 
     @Override
     public void close() {
-        links.values().forEach(link -> link.open().close());
+        links.values().forEach(link -> link.channel().close());
     }
 
     Origin origin() {
@@ -125,8 +125,8 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
         return withLink(nodeId, link -> link.exchange(request.setOrigin(origin), timeout));
     }
 
-    private <R> CompletableFuture<R> withLink(String nodeId, Function<PeerLink, CompletableFuture<R>> call) {
-        Optional<Address> address = addresses.apply(nodeId);
+    private <R> CompletableFuture<R> withLink(String nodeId, Function<PeerChannel, CompletableFuture<R>> call) {
+        Optional<HostPort> address = addresses.apply(nodeId);
         return address.isEmpty()
                 ? CompletableFuture.failedFuture(
                         new IllegalArgumentException("nodeId: " + nodeId + " (expected: a member)"))
@@ -134,23 +134,23 @@ public final class PeerGrpcClient implements Peers, PeerStatuses, SupportedLevel
     }
 
     /** Returns the connection to a node. Finds an existing one without locking, since nodes call each other many times a second. */
-    private PeerLink link(String nodeId, Address address) {
+    private PeerChannel link(String nodeId, HostPort address) {
         Link known = links.get(nodeId);
         return known != null && known.address().equals(address)
-                ? known.open()
-                : links.compute(nodeId, (id, former) -> renewed(id, former, address))
-                        .open();
+                ? known.channel()
+                : links.compute(nodeId, (id, former) -> replaceLink(id, former, address))
+                        .channel();
     }
 
-    private Link renewed(String nodeId, @Nullable Link former, Address address) {
+    private Link replaceLink(String nodeId, @Nullable Link former, HostPort address) {
         if (former != null && former.address().equals(address)) {
             return former; // another thread has already replaced it
         }
         if (former != null) {
-            former.open().close();
+            former.channel().close();
         }
-        return new Link(address, new PeerLink(nodeId, address, tls, clock));
+        return new Link(address, new PeerChannel(nodeId, address, tls, clock));
     }
 
-    private record Link(Address address, PeerLink open) {}
+    private record Link(HostPort address, PeerChannel channel) {}
 }

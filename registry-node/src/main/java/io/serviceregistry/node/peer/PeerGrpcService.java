@@ -4,14 +4,14 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.codec.CorruptLogException;
-import io.serviceregistry.node.config.Cluster;
-import io.serviceregistry.node.door.HeaderMapper;
-import io.serviceregistry.node.door.NodeStatusMapper;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.protocol.common.NodeStatusMapper;
+import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
 import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.replication.Peers.ForwardedCommand;
-import io.serviceregistry.node.replication.Peers.ForwardedOutcome;
-import io.serviceregistry.node.service.NodeStatus;
+import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
+import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
 import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
 import io.serviceregistry.proto.peer.v1.CurrentTermResponse;
 import io.serviceregistry.proto.peer.v1.ExchangeError;
@@ -40,59 +40,60 @@ import org.slf4j.LoggerFactory;
 public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(PeerGrpcService.class);
 
-    private final Cluster cluster;
+    private final ClusterTopology cluster;
     private final ConsensusView consensus;
-    private final ForwardedWrites writes;
-    private final ReadIndexes readIndexes;
-    private final StateDigests digests;
-    private final Supplier<NodeStatus> ownStatus;
-    private final HeaderMapper headers;
+    private final ForwardedWriteHandler writes;
+    private final ReadIndexProvider readIndexes;
+    private final StateDigestSource digests;
+    private final Supplier<NodeStatusReport> ownStatus;
+    private final ResponseHeaderMapper headers;
 
     public PeerGrpcService(
-            Cluster cluster,
+            ClusterTopology cluster,
             ConsensusView consensus,
-            ForwardedWrites writes,
-            ReadIndexes readIndexes,
-            StateDigests digests,
-            Supplier<NodeStatus> ownStatus) {
+            ForwardedWriteHandler writes,
+            ReadIndexProvider readIndexes,
+            StateDigestSource digests,
+            Supplier<NodeStatusReport> ownStatus) {
         this.cluster = cluster;
         this.consensus = consensus;
         this.writes = writes;
         this.readIndexes = readIndexes;
         this.digests = digests;
         this.ownStatus = ownStatus;
-        this.headers = new HeaderMapper(cluster, consensus, () -> 0); // Peers do not read the bootstrap id.
+        this.headers = new ResponseHeaderMapper(cluster, consensus, () -> 0); // Peers do not read the bootstrap id.
     }
 
     @Override
     public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> observer) {
-        return ExchangeServerStream.open((ServerCallStreamObserver<ExchangeResponse>) observer, cluster, this::execute);
+        return MultiplexedServerStream.open(
+                (ServerCallStreamObserver<ExchangeResponse>) observer, cluster, this::execute);
     }
 
     @Override
     public void forward(ForwardRequest request, StreamObserver<ForwardResponse> observer) {
-        if (!refused(request.getOrigin(), observer)) {
-            answer(observer, submit(request.getOrigin(), request));
+        if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
+            respond(observer, submit(request.getOrigin(), request));
         }
     }
 
     @Override
     public void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexResponse> observer) {
-        if (!refused(request.getOrigin(), observer)) {
-            answer(observer, commitIndex(request.getOrigin(), request));
+        if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
+            respond(observer, commitIndex(request.getOrigin(), request));
         }
     }
 
     @Override
     public void currentTerm(CurrentTermRequest request, StreamObserver<CurrentTermResponse> observer) {
-        if (!refused(request.getOrigin(), observer)) {
-            answer(observer, term());
+        if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
+            respond(observer, term());
         }
     }
 
     @Override
     public void stateDigest(StateDigestRequest request, StreamObserver<StateDigestResponse> observer) {
-        if (!refused(request.getOrigin(), observer)) {
+        if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
             StateDigestResponse.Builder response = StateDigestResponse.newBuilder();
             digests.at(request.getLogIndex()).ifPresent(response::setDigest);
             observer.onNext(response.build());
@@ -102,7 +103,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
 
     @Override
     public void peerStatus(PeerStatusRequest request, StreamObserver<PeerStatusResponse> observer) {
-        if (!refused(request.getOrigin(), observer)) {
+        if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
             observer.onNext(PeerStatusResponse.newBuilder()
                     .setStatus(NodeStatusMapper.toSchema(ownStatus.get(), headers))
                     .build());
@@ -142,7 +143,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         try {
             // Decode all commands before submitting any, so that a batch with an unknown command is rejected as a
             // whole.
-            request.getCommandsList().forEach(command -> commands.add(PeerMapper.fromSchema(command)));
+            request.getCommandsList().forEach(command -> commands.add(PeerMessageMapper.fromSchema(command)));
         } catch (CorruptLogException e) {
             LOG.error("Rejected writes forwarded by {}: this version cannot decode them", origin.getNodeId(), e);
             return CompletableFuture.failedFuture(
@@ -153,13 +154,13 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         return CompletableFuture.allOf(outcomes.toArray(new CompletableFuture<?>[0]))
                 .thenApply(all -> {
                     ForwardResponse.Builder response = ForwardResponse.newBuilder();
-                    outcomes.forEach(outcome -> response.addOutcomes(PeerMapper.toSchema(outcome.join())));
+                    outcomes.forEach(outcome -> response.addOutcomes(PeerMessageMapper.toSchema(outcome.join())));
                     return response.build();
                 });
     }
 
     private CompletableFuture<ReadIndexResponse> commitIndex(Origin origin, ReadIndexRequest request) {
-        return readIndexes.readIndex(origin.getNodeId(), request.getTerm()).thenApply(PeerMapper::toSchema);
+        return readIndexes.readIndex(origin.getNodeId(), request.getTerm()).thenApply(PeerMessageMapper::toSchema);
     }
 
     private CompletableFuture<CurrentTermResponse> term() {
@@ -167,11 +168,11 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
                 CurrentTermResponse.newBuilder().setTerm(consensus.term()).build());
     }
 
-    private boolean refused(Origin origin, StreamObserver<?> observer) {
-        return refused(cluster, origin, observer);
+    private boolean rejectIfOtherCluster(Origin origin, StreamObserver<?> observer) {
+        return rejectIfOtherCluster(cluster, origin, observer);
     }
 
-    static boolean refused(Cluster cluster, Origin origin, StreamObserver<?> observer) {
+    static boolean rejectIfOtherCluster(ClusterTopology cluster, Origin origin, StreamObserver<?> observer) {
         if (origin.getClusterId().equals(cluster.id())) {
             return false;
         }
@@ -181,8 +182,8 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         return true;
     }
 
-    private static <R> void answer(StreamObserver<R> observer, CompletableFuture<R> answer) {
-        var unused = answer.whenComplete((response, failure) -> {
+    private static <R> void respond(StreamObserver<R> observer, CompletableFuture<R> respond) {
+        var unused = respond.whenComplete((response, failure) -> {
             if (failure != null) {
                 observer.onError(status(failure).asRuntimeException());
 

@@ -2,12 +2,12 @@ package io.serviceregistry.node.peer;
 
 import io.grpc.BindableService;
 import io.grpc.Server;
-import io.serviceregistry.node.door.CurrentContext;
-import io.serviceregistry.node.door.Door;
-import io.serviceregistry.node.door.GrpcPort;
-import io.serviceregistry.node.door.GrpcTls;
-import io.serviceregistry.node.door.Listener;
-import io.serviceregistry.node.door.PortInUseException;
+import io.serviceregistry.node.net.listener.GrpcTlsNegotiator;
+import io.serviceregistry.node.net.listener.GrpcTransport;
+import io.serviceregistry.node.net.listener.PortInUseException;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.listener.ReloadingSslContext;
+import io.serviceregistry.node.protocol.common.ProtocolServer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,20 +18,23 @@ import java.util.function.UnaryOperator;
  * The gRPC server for requests from other nodes. During shutdown it accepts calls until it is closed, since they are needed until
  * leadership has been transferred.
  */
-public final class PeerServer implements Door {
+public final class PeerServer implements ProtocolServer {
     /** Maximum size of a received message. Exceeds a forwarded batch of 1 MiB. */
     private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
-    private final Listener listener;
+    private final PortListener listener;
     private final Server server;
 
     /** Creates the server without binding its port. */
-    public PeerServer(String nodeId, Listener listener, List<BindableService> services) {
+    public PeerServer(String nodeId, PortListener listener, List<BindableService> services) {
         this.listener = listener;
-        this.server = GrpcTls.server(
-                        GrpcPort.OF_NODES, listener, CurrentContext.forNodes(listener.tls()), UnaryOperator.identity())
-                .intercept(new RecipientGuard(nodeId))
-                .intercept(new OriginGuard(listener.tls()))
+        this.server = GrpcTlsNegotiator.server(
+                        GrpcTransport.FOR_PEERS,
+                        listener,
+                        ReloadingSslContext.forNodes(listener.tls()),
+                        UnaryOperator.identity())
+                .intercept(new RecipientInterceptor(nodeId))
+                .intercept(new OriginInterceptor(listener.tls()))
                 .directExecutor() // no handler blocks, and every linearizable read waits for a term request
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .addServices(services.stream().map(BindableService::bindService).toList())

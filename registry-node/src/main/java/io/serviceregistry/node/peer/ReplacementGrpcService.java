@@ -1,13 +1,13 @@
 package io.serviceregistry.node.peer;
 
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.membership.ReplacementCalls;
+import io.serviceregistry.node.membership.ReplacementClient;
 import io.serviceregistry.node.membership.ReplacementHandler;
 import io.serviceregistry.proto.peer.v1.ReplaceRequest;
 import io.serviceregistry.proto.peer.v1.ReplaceResponse;
 import io.serviceregistry.proto.peer.v1.ReplacementServiceGrpc;
 
-/** Serves nodes that request their own replacement. With TLS, {@link OriginGuard} has verified the caller's node id. */
+/** Serves nodes that request their own replacement. With TLS, {@link OriginInterceptor} has verified the caller's node id. */
 public final class ReplacementGrpcService extends ReplacementServiceGrpc.ReplacementServiceImplBase {
     private final String clusterId;
     private final ReplacementHandler handler;
@@ -19,10 +19,10 @@ public final class ReplacementGrpcService extends ReplacementServiceGrpc.Replace
 
     @Override
     public void replace(ReplaceRequest request, StreamObserver<ReplaceResponse> observer) {
-        if (MembershipGrpcService.refused(clusterId, request.getOrigin(), observer)) {
+        if (MembershipGrpcService.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
-        var unused = handler.handle(new ReplacementCalls.Request(
+        var unused = handler.handle(new ReplacementClient.Request(
                         request.getOrigin().getNodeId(), request.getIncarnation(), request.getConfirmed()))
                 .thenAccept(response -> {
                     observer.onNext(toSchema(response));
@@ -30,15 +30,15 @@ public final class ReplacementGrpcService extends ReplacementServiceGrpc.Replace
                 });
     }
 
-    private static ReplaceResponse toSchema(ReplacementCalls.Response response) {
+    private static ReplaceResponse toSchema(ReplacementClient.Response response) {
         ReplaceResponse.Builder builder = ReplaceResponse.newBuilder();
-        if (response instanceof ReplacementCalls.Redirect redirect) {
+        if (response instanceof ReplacementClient.Redirect redirect) {
             builder.getRedirectBuilder()
                     .setLeaderId(redirect.leaderId())
                     .setPeerAddress(redirect.address().toString());
-        } else if (response instanceof ReplacementCalls.Pending pending) {
+        } else if (response instanceof ReplacementClient.Pending pending) {
             builder.setPending(pending.reason());
-        } else if (response instanceof ReplacementCalls.Eligible) {
+        } else if (response instanceof ReplacementClient.Eligible) {
             builder.setEligible(true);
         } else {
             builder.setDone(true);

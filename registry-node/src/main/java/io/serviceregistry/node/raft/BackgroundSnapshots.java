@@ -4,7 +4,9 @@ import io.serviceregistry.node.codec.SnapshotFile;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
-import io.serviceregistry.node.replication.StateJudge;
+import io.serviceregistry.node.raft.storage.SnapshotDirectory;
+import io.serviceregistry.node.raft.storage.SnapshotInstaller;
+import io.serviceregistry.node.replication.StateVerifier;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Takes snapshots without blocking the apply thread, which only captures an immutable image in constant time. Another thread writes the
  * file.
  *
- * <p>Snapshots are taken of a state that has passed the consistency check ({@link SnapshotCandidate}). Ratis is notified only once a
+ * <p>Snapshots are taken of a state that has passed the consistency check ({@link PendingSnapshot}). Ratis is notified only once a
  * snapshot is durable, and then purges the log up to it. At most one snapshot is written at a time.
  */
 final class BackgroundSnapshots {
@@ -33,10 +35,10 @@ final class BackgroundSnapshots {
      * Minimum time between verifications of a snapshot that is being sent. Ratis requests the file list once per chunk, and reading the
      * whole file each time would cost more than sending it.
      */
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
+    private static final Duration VERIFY_INTERVAL = Duration.ofSeconds(10);
 
     /** Minimum number of new entries that justifies a snapshot at shutdown. Fewer are replayed quickly at the next start. */
-    static final int FEW_ENTRIES = 2_000;
+    static final int MIN_ENTRIES_AT_STOP = 2_000;
 
     /** Ratio of pause to write time for snapshots that only the command count triggers. Limits how busy they keep the writer. */
     static final int PAUSE_PER_WRITE_TIME = 20;
@@ -45,32 +47,32 @@ final class BackgroundSnapshots {
      * Minimum pause before a snapshot that only the command count triggers. Also counts from startup, so that log replay does not compete
      * with writing a state that is already outdated.
      */
-    static final Duration LEAST_PAUSE = Duration.ofSeconds(5);
+    static final Duration MIN_PAUSE = Duration.ofSeconds(5);
 
     private final RaftSettings settings;
     private final Clock clock;
     private final Executor writer;
     private final FaultHandler faults;
     private final Runnable onDurable;
-    private final SnapshotCandidate candidate;
+    private final PendingSnapshot candidate;
     private @Nullable SnapshotDirectory directory;
-    private @Nullable SnapshotInstall install;
+    private @Nullable SnapshotInstaller install;
     private final AtomicLong entriesSince = new AtomicLong(); // written only by the apply thread
     private long commandsSince;
     private long bytesSince;
     private long takenAtNanos;
-    private @Nullable Path lookedThrough;
-    private long lookedThroughAtNanos;
+    private @Nullable Path lastVerified;
+    private long verifiedAtNanos;
     private volatile boolean writing;
     private volatile boolean stopped;
-    private volatile @Nullable CompletableFuture<Void> awaitedBeforeStop;
+    private volatile @Nullable CompletableFuture<Void> shutdownSnapshot;
     private volatile boolean suspended;
     private volatile int suspensions;
 
     /** Registry time of the newest durable snapshot in milliseconds, or 0 if there is none. */
     private final AtomicLong durableTimeMillis = new AtomicLong();
 
-    private volatile long writtenInNanos;
+    private volatile long lastWriteNanos;
 
     /** Log index of the newest durable snapshot. Never decreases, because Ratis closes a member whose snapshot index does. */
     private final AtomicLong durableIndex = new AtomicLong(-1);
@@ -83,13 +85,13 @@ final class BackgroundSnapshots {
      */
     BackgroundSnapshots(
             RaftSettings settings,
-            StateJudge judge,
+            StateVerifier judge,
             Clock clock,
             Executor writer,
             FaultHandler faults,
             Runnable onDurable) {
         this.settings = settings;
-        this.candidate = new SnapshotCandidate(judge);
+        this.candidate = new PendingSnapshot(judge);
         this.clock = clock;
         this.writer = writer;
         this.faults = faults;
@@ -97,15 +99,15 @@ final class BackgroundSnapshots {
     }
 
     /** Sets the directory for this node's snapshots, and the installer of snapshots received from the leader. */
-    void start(SnapshotDirectory where, SnapshotInstall arrivals) {
-        directory = where;
-        install = arrivals;
+    void start(SnapshotDirectory snapshotDir, SnapshotInstaller installer) {
+        directory = snapshotDir;
+        install = installer;
         takenAtNanos = clock.monotonicNanos();
     }
 
     /**
      * Suspends snapshots because a received snapshot is about to replace the local ones. A write in progress becomes obsolete, and no new
-     * one starts until the state is {@linkplain #loaded restored}.
+     * one starts until the state is {@linkplain #onRestored restored}.
      */
     synchronized void suspend() {
         suspended = true;
@@ -113,7 +115,7 @@ final class BackgroundSnapshots {
     }
 
     /** Resets the counters and resumes snapshots after the state was restored from a snapshot. */
-    void loaded(TermIndex position, StateImage image) {
+    void onRestored(TermIndex position, StateImage image) {
         durableIndex.accumulateAndGet(position.getIndex(), Math::max);
         durableTimeMillis.accumulateAndGet(image.timeMillis(), Math::max);
         candidate.drop();
@@ -125,7 +127,7 @@ final class BackgroundSnapshots {
     }
 
     /** Counts an applied entry, and starts a snapshot if one is due. Called on the apply thread. */
-    void applied(StateImage image, int commands, int bytes) {
+    void onApplied(StateImage image, int commands, int bytes) {
         entriesSince.setRelease(entriesSince.getPlain() + 1);
         commandsSince += commands;
         bytesSince += bytes;
@@ -136,21 +138,21 @@ final class BackgroundSnapshots {
         }
         StateImage next = candidate.next(image, isDue(), clock.monotonicNanos());
         if (next != null) {
-            take(next, suspensionsBefore);
+            writeAsync(next, suspensionsBefore);
         }
     }
 
     private boolean isDue() {
         long elapsedNanos = clock.monotonicNanos() - takenAtNanos;
-        return (awaitedBeforeStop != null && entriesSince.getPlain() >= FEW_ENTRIES)
+        return (shutdownSnapshot != null && entriesSince.getPlain() >= MIN_ENTRIES_AT_STOP)
                 || entriesSince.getPlain() >= settings.snapshotEntries()
                 || bytesSince >= settings.snapshotLogBytes()
                 || (commandsSince >= settings.snapshotCommands()
-                        && elapsedNanos >= Math.max(LEAST_PAUSE.toNanos(), PAUSE_PER_WRITE_TIME * writtenInNanos))
+                        && elapsedNanos >= Math.max(MIN_PAUSE.toNanos(), PAUSE_PER_WRITE_TIME * lastWriteNanos))
                 || elapsedNanos >= settings.snapshotInterval().toNanos();
     }
 
-    private void take(StateImage image, int suspensionsBefore) {
+    private void writeAsync(StateImage image, int suspensionsBefore) {
         entriesSince.set(0);
         commandsSince = 0;
         bytesSince = 0;
@@ -162,9 +164,9 @@ final class BackgroundSnapshots {
                     write(image);
                 }
             } catch (IOException | UncheckedIOException e) {
-                failed(FaultKind.DISK_FAILED, suspensionsBefore, e);
+                onFailure(FaultKind.DISK_FAILED, suspensionsBefore, e);
             } catch (RuntimeException e) {
-                failed(FaultKind.BROKEN_INVARIANT, suspensionsBefore, e);
+                onFailure(FaultKind.BROKEN_INVARIANT, suspensionsBefore, e);
             } finally {
                 writing = false;
             }
@@ -172,31 +174,31 @@ final class BackgroundSnapshots {
     }
 
     /** Reports a failed snapshot write as a fatal error, unless a snapshot install or the shutdown explains the failure. */
-    private void failed(FaultKind kind, int suspensionsBefore, Exception cause) {
+    private void onFailure(FaultKind kind, int suspensionsBefore, Exception cause) {
         if (suspensions == suspensionsBefore && !stopped) {
             faults.onFault(kind, "a snapshot cannot be written", cause);
         }
     }
 
     private void write(StateImage image) throws IOException {
-        SnapshotDirectory where = directory;
-        SnapshotInstall arrivals = install;
-        if (where == null || arrivals == null) {
+        SnapshotDirectory snapshotDir = directory;
+        SnapshotInstaller installer = install;
+        if (snapshotDir == null || installer == null) {
             throw new IllegalStateException("not started");
         }
-        long beganAtNanos = clock.monotonicNanos();
+        long startNanos = clock.monotonicNanos();
         TermIndex position = TermIndex.valueOf(image.scalars().term(), image.logIndex());
-        SnapshotFile.write(where.file(position), image, settings.clusterId());
-        where.added(position);
-        where.keepNewest(SnapshotDirectory.KEPT);
-        arrivals.dropOutlived(position.getIndex());
+        SnapshotFile.write(snapshotDir.file(position), image, settings.clusterId());
+        snapshotDir.onWritten(position);
+        snapshotDir.retainNewest(SnapshotDirectory.RETAINED);
+        installer.deleteObsolete(position.getIndex());
         durableTimeMillis.accumulateAndGet(image.timeMillis(), Math::max);
         durableIndex.accumulateAndGet(position.getIndex(), Math::max);
-        writtenInNanos = clock.monotonicNanos() - beganAtNanos;
+        lastWriteNanos = clock.monotonicNanos() - startNanos;
         onDurable.run();
-        CompletableFuture<Void> awaited = awaitedBeforeStop;
+        CompletableFuture<Void> awaited = shutdownSnapshot;
         // otherwise this snapshot was started too early
-        if (awaited != null && entriesSince.getAcquire() < FEW_ENTRIES) {
+        if (awaited != null && entriesSince.getAcquire() < MIN_ENTRIES_AT_STOP) {
             awaited.complete(null);
         }
     }
@@ -208,11 +210,11 @@ final class BackgroundSnapshots {
      * @return a future that completes when the snapshot is durable, or immediately if none is taken
      */
     CompletableFuture<Void> beforeStop(Duration time) {
-        if (entriesSince.getAcquire() < FEW_ENTRIES || writtenInNanos > time.toNanos()) {
+        if (entriesSince.getAcquire() < MIN_ENTRIES_AT_STOP || lastWriteNanos > time.toNanos()) {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> written = new CompletableFuture<>();
-        awaitedBeforeStop = written;
+        shutdownSnapshot = written;
         return written;
     }
 
@@ -220,14 +222,14 @@ final class BackgroundSnapshots {
      * Verifies in the background a snapshot that is being sent to a follower, and stops the node if the file is damaged. Otherwise the
      * follower would reject it again and again for as long as it is the newest snapshot.
      */
-    void sending(Path file) {
+    void onSend(Path file) {
         long nowNanos = clock.monotonicNanos();
         synchronized (this) {
-            if (file.equals(lookedThrough) && nowNanos - lookedThroughAtNanos < LOOK_EVERY.toNanos()) {
+            if (file.equals(lastVerified) && nowNanos - verifiedAtNanos < VERIFY_INTERVAL.toNanos()) {
                 return;
             }
-            lookedThrough = file;
-            lookedThroughAtNanos = nowNanos;
+            lastVerified = file;
+            verifiedAtNanos = nowNanos;
         }
         writer.execute(() -> {
             try {
@@ -255,8 +257,8 @@ final class BackgroundSnapshots {
     }
 
     /** Returns how long this process took to write and fsync its last snapshot, or 0 if it has written none. */
-    long writtenInNanos() {
-        return writtenInNanos;
+    long lastWriteNanos() {
+        return lastWriteNanos;
     }
 
     /** Prevents further snapshots from starting. */

@@ -3,9 +3,10 @@ package io.serviceregistry.node.raft;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.fault.FaultHandler;
-import io.serviceregistry.node.replication.Lane;
-import io.serviceregistry.node.replication.Views;
-import io.serviceregistry.node.replication.Writes;
+import io.serviceregistry.node.raft.storage.VotingFence;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.write.CommandSubmitter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -26,8 +27,8 @@ public final class LogRepair {
     private static final int WARN_EVERY_TICKS = 30;
 
     private final RatisNode raft;
-    private final Writes writes;
-    private final Views views;
+    private final CommandSubmitter writes;
+    private final ViewPublisher views;
     private final Executor disk;
     private final FaultHandler faults;
     private final AtomicBoolean hasBarrier = new AtomicBoolean();
@@ -36,7 +37,7 @@ public final class LogRepair {
     /**
      * @param disk executor for tasks that block on disk I/O
      */
-    public LogRepair(RatisNode raft, Writes writes, Views views, Executor disk, FaultHandler faults) {
+    public LogRepair(RatisNode raft, CommandSubmitter writes, ViewPublisher views, Executor disk, FaultHandler faults) {
         this.raft = raft;
         this.writes = writes;
         this.views = views;
@@ -55,7 +56,7 @@ public final class LogRepair {
                             + " or damaged too, keep all data directories and run: registry-node --config FILE --salvage BACKUP");
         }
         if (hasBarrier.compareAndSet(false, true)) {
-            var unused = writes.submit(Lane.READ, LoggedCommand.internal(new Barrier()), BARRIER_TIMEOUT)
+            var unused = writes.submit(WritePriority.READ, LoggedCommand.internal(new Barrier()), BARRIER_TIMEOUT)
                     .thenCompose(result -> views.awaitIndex(result.position().logIndex()))
                     .thenAcceptAsync(view -> finish(view.image().logIndex()), disk)
                     .whenComplete((done, failure) -> hasBarrier.set(false));

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +23,7 @@ import java.util.List;
 public record RaftSettings(
         String clusterId,
         String nodeId,
-        List<Member> members,
+        List<ClusterMember> members,
         boolean joins,
         String bindHost,
         Path storageDir,
@@ -40,7 +40,7 @@ public record RaftSettings(
         members = List.copyOf(members);
     }
 
-    Member self() {
+    ClusterMember self() {
         return members.stream()
                 .filter(member -> member.id().equals(nodeId))
                 .findFirst()

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.replication.StateJudge;
+import io.serviceregistry.node.replication.StateVerifier;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -13,10 +13,10 @@ import org.apache.ratis.server.RaftServer;
 final class RatisConsensusView implements ConsensusView {
     private final RaftServer.Division division;
     private final RatisStateMachine stateMachine;
-    private final StateJudge judge;
+    private final StateVerifier judge;
     private final String nodeId;
 
-    RatisConsensusView(RaftServer.Division division, RatisStateMachine stateMachine, StateJudge judge) {
+    RatisConsensusView(RaftServer.Division division, RatisStateMachine stateMachine, StateVerifier judge) {
         this.division = division;
         this.stateMachine = stateMachine;
         this.judge = judge;

@@ -1,12 +1,36 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.config.Member;
-import io.serviceregistry.node.disk.NodeDisk;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.raft.storage.AcknowledgedIndexMark;
+import io.serviceregistry.node.raft.storage.LogLowWaterMark;
+import io.serviceregistry.node.raft.storage.LowWaterMarkUpdater;
+import io.serviceregistry.node.raft.storage.RaftPaths;
+import io.serviceregistry.node.raft.storage.RatisStoredEntries;
+import io.serviceregistry.node.raft.storage.StorageRecovery;
+import io.serviceregistry.node.raft.storage.VotingFence;
+import io.serviceregistry.node.raft.transport.MemberResolverProvider;
+import io.serviceregistry.node.raft.transport.RaftPortGuard;
+import io.serviceregistry.node.raft.transport.RaftPortLimits;
+import io.serviceregistry.node.raft.transport.RaftRecipientGuard;
+import io.serviceregistry.node.raft.transport.RaftTlsNegotiator;
+import io.serviceregistry.node.raft.workaround.CacheEvictionWaiter;
+import io.serviceregistry.node.raft.workaround.CommitIndexGuard;
+import io.serviceregistry.node.raft.workaround.DuplicateAppendGuard;
+import io.serviceregistry.node.raft.workaround.MemberIdTransport;
+import io.serviceregistry.node.raft.workaround.NodeRpcType;
+import io.serviceregistry.node.raft.workaround.SnapshotChunkOrderGuard;
+import io.serviceregistry.node.raft.workaround.SnapshotConfigurationGuard;
+import io.serviceregistry.node.raft.workaround.StaleSnapshotChunkGuard;
+import io.serviceregistry.node.raft.workaround.UnsyncedAckGuard;
+import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
+import io.serviceregistry.node.raft.workaround.election.ElectionEligibility;
+import io.serviceregistry.node.raft.workaround.election.PromptElection;
+import io.serviceregistry.node.replication.ConsensusControl;
 import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.replication.Electorate;
+import io.serviceregistry.node.replication.LocalLogReader;
 import io.serviceregistry.node.replication.Replicator;
-import io.serviceregistry.node.replication.StoredEntries;
-import io.serviceregistry.node.storage.Repairs;
+import io.serviceregistry.node.storage.disk.MonitoredDisk;
+import io.serviceregistry.node.storage.file.RepairRecorder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -38,35 +62,35 @@ import org.apache.ratis.util.ExitUtils;
  * This node's member of the Raft group. Builds, starts and stops the Ratis server, and exposes it through the replication interfaces.
  * Thread-safe.
  */
-public final class RatisNode implements Electorate {
+public final class RatisNode implements ConsensusControl {
     /** Delays of the log purge requests after a snapshot. The second is a retry in case Ratis rejects the first. */
     private static final long[] PURGE_AFTER_MILLIS = {1_000, 10_000};
 
-    /** Interval of low-water mark updates, each a small fsync. {@link AcknowledgedMark} covers the time in between. */
-    private static final long MARK_MILLIS = 1_000;
+    /** Interval of low-water mark updates, each a small fsync. {@link AcknowledgedIndexMark} covers the time in between. */
+    private static final long MARK_INTERVAL_MILLIS = 1_000;
 
-    private static final long LOOK_MILLIS = 1_000; // between a leader's checks of its followers
+    private static final long CHECK_INTERVAL_MILLIS = 1_000; // between a leader's checks of its followers
 
     static {
-        keepRatisFromEndingTheProcess();
+        disableRatisExit();
     }
 
-    private final MemberNames names;
+    private final MemberResolverProvider names;
     private final RaftServer server;
     private final RaftServer.Division division;
     private final BackgroundSnapshots snapshots;
-    private final MarkRaiser raiseMark;
+    private final LowWaterMarkUpdater markUpdater;
     private final VotingFence fence;
-    private final Repairs repairs;
-    private final RetainedLog retained;
+    private final RepairRecorder repairs;
+    private final RatisStoredEntries retained;
     private final Executor snapshotWriter;
     private final RatisReplicator replicator;
     private final RatisConsensusView consensus;
-    private final RatisDisk disk;
-    private final Candidacy candidacy;
+    private final RatisDiskStatus disk;
+    private final ElectionEligibility eligibility;
     private final PromptElection election;
     private final ScheduledExecutorService timer;
-    private final RatisRequests requests;
+    private final RatisAdminRequests requests;
     private final long electionTimeoutMillis;
     private volatile KnownMembers members;
     private volatile boolean started;
@@ -76,102 +100,102 @@ public final class RatisNode implements Electorate {
      *
      * @throws IOException if the storage cannot be used
      */
-    public RatisNode(RaftSettings settings, RaftSurroundings surroundings) throws IOException {
+    public RatisNode(RaftSettings settings, RaftDependencies deps) throws IOException {
         this(
                 settings,
-                surroundings,
+                deps,
                 settings.joins() ? List.of() : settings.members(),
                 guards(settings.nodeId()),
                 RatisProperties.of(settings),
-                EntryReading.AS_LOGGED);
+                LogEntryTransformer.IDENTITY);
     }
 
     /**
      * Creates the member with parts that tests can replace.
      *
-     * @param firstVoters the initial voters; empty for a joining member, which could otherwise elect itself
+     * @param initialVoters the initial voters; empty for a joining member, which could otherwise elect itself
      * @param interceptors intercept the calls of other nodes; the last one runs first
      */
     RatisNode(
             RaftSettings settings,
-            RaftSurroundings surroundings,
-            List<Member> firstVoters,
+            RaftDependencies deps,
+            List<ClusterMember> initialVoters,
             List<? extends ServerInterceptor> interceptors,
             RaftProperties properties,
-            EntryReading reading)
+            LogEntryTransformer transformer)
             throws IOException {
-        this.timer = surroundings.timer();
+        this.timer = deps.timer();
         this.electionTimeoutMillis = settings.electionTimeoutMin().toMillis();
-        this.snapshotWriter = surroundings.snapshotWriter();
+        this.snapshotWriter = deps.snapshotWriter();
         this.snapshots = new BackgroundSnapshots(
-                settings,
-                surroundings.applier().judge(),
-                surroundings.clock(),
-                snapshotWriter,
-                surroundings.faults(),
-                this::purgeLog);
-        StorageRecovery recovered = StorageRecovery.run(
-                settings.storageDir(), settings.clusterId(), firstVoters.size(), surroundings.preload());
-        LowWaterMark lowWater = recovered.lowWater();
+                settings, deps.applier().verifier(), deps.clock(), snapshotWriter, deps.faults(), this::purgeLog);
+        StorageRecovery recovered =
+                StorageRecovery.run(settings.storageDir(), settings.clusterId(), initialVoters.size(), deps.preload());
+        LogLowWaterMark lowWater = recovered.lowWater();
         this.fence = recovered.fence();
         this.repairs = recovered.repairs();
-        TermOrderGuard order = TermOrderGuard.among(interceptors);
+        AppendVoteOrderGuard order = AppendVoteOrderGuard.findIn(interceptors);
         RaftGroupId groupId = RaftGroupId.valueOf(RaftPaths.groupUuid(settings.clusterId()));
         RatisStateMachine stateMachine =
-                new RatisStateMachine(settings.clusterId(), surroundings, snapshots, recovered, reading, order);
-        this.names = new MemberNames(surroundings.movedTo());
-        Parameters parameters = NodeRpc.parameters(names, surroundings.tls(), surroundings.clock(), fence::isActive);
+                new RatisStateMachine(settings.clusterId(), deps, snapshots, recovered, transformer, order);
+        this.names = new MemberResolverProvider(deps.movedTo());
+        Parameters parameters = NodeRpcType.parameters(names, deps.tls(), deps.clock(), fence::isActive);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new DuplicateAppendGuard(this::division));
-            builder.intercept(new UnforcedEntries(() -> division().getRaftLog()));
+            builder.intercept(new UnsyncedAckGuard(() -> division().getRaftLog()));
             builder.intercept(recovered.acknowledged());
             builder.intercept(fence);
             builder.intercept(new CommitIndexGuard());
             builder.intercept(new SnapshotConfigurationGuard(
-                    () -> consensus().commitIndex(), recovered.configuration(), surroundings.faults()));
-            builder.intercept(new LateChunks(() -> division().getInfo().getCurrentTerm()));
+                    () -> consensus().commitIndex(), recovered.configuration(), deps.faults()));
+            builder.intercept(
+                    new StaleSnapshotChunkGuard(() -> division().getInfo().getCurrentTerm()));
             interceptors.forEach(builder::intercept);
-            return RaftTls.secure(RaftPort.limit(builder, surroundings.room()), surroundings.tls());
+            return RaftTlsNegotiator.secure(RaftPortLimits.limit(builder, deps.connections()), deps.tls());
         });
         this.server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(settings.nodeId()))
-                .setGroup(RaftGroup.valueOf(groupId, RaftPeers.of(firstVoters)))
+                .setGroup(RaftGroup.valueOf(groupId, RaftPeerMapper.of(initialVoters)))
                 .setStateMachine(stateMachine)
                 .setProperties(properties)
                 .setParameters(parameters)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         this.division = server.getDivision(groupId);
-        this.requests = new RatisRequests(server, groupId, surroundings.requests());
+        this.requests = new RatisAdminRequests(server, groupId, deps.requests());
         this.members = KnownMembers.of(division.getRaftConf());
-        this.raiseMark = new MarkRaiser(lowWater, division, surroundings.faults());
-        this.retained = new RetainedLog(division, lowWater.mark().index());
+        this.markUpdater = new LowWaterMarkUpdater(lowWater, division, deps.faults());
+        this.retained = new RatisStoredEntries(division, lowWater.mark().index());
         this.replicator = new RatisReplicator(division);
-        this.consensus = new RatisConsensusView(
-                division, stateMachine, surroundings.applier().judge());
-        this.disk = new RatisDisk(this, division, stateMachine);
-        this.candidacy = new Candidacy(requests::pauseElections, timer);
+        this.consensus =
+                new RatisConsensusView(division, stateMachine, deps.applier().verifier());
+        this.disk = new RatisDiskStatus(this, division, stateMachine);
+        this.eligibility = new ElectionEligibility(requests::pauseElections, timer);
         this.election = new PromptElection(
                 server,
                 division,
                 settings.electionTimeoutMin(),
                 settings.electionTimeoutMax(),
                 order,
-                surroundings.clock(),
+                deps.clock(),
                 new SplittableRandom(),
-                () -> candidacy.stands() && !fence.isActive());
+                () -> eligibility.isEligible() && !fence.isActive());
     }
 
     /** Returns the interceptors that every production node installs in front of Ratis' handlers. */
     static List<ServerInterceptor> guards(String nodeId) {
-        return List.of(new ChunkOrder(), new TermOrderGuard(), new RecipientGuard(nodeId), new NodePortGuard());
+        return List.of(
+                new SnapshotChunkOrderGuard(),
+                new AppendVoteOrderGuard(),
+                new RaftRecipientGuard(nodeId),
+                new RaftPortGuard());
     }
 
     /**
      * Stops Ratis from exiting the JVM if its port is in use, and from replacing the default uncaught exception handler. Both decisions
      * belong to the application that runs the node.
      */
-    private static void keepRatisFromEndingTheProcess() {
+    private static void disableRatisExit() {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler(before);
@@ -187,14 +211,20 @@ public final class RatisNode implements Electorate {
         started = true;
         retained.commitToMark();
         var unused = timer.scheduleWithFixedDelay(
-                () -> snapshotWriter.execute(raiseMark), MARK_MILLIS, MARK_MILLIS, TimeUnit.MILLISECONDS);
+                () -> snapshotWriter.execute(markUpdater),
+                MARK_INTERVAL_MILLIS,
+                MARK_INTERVAL_MILLIS,
+                TimeUnit.MILLISECONDS);
         election.start(timer);
-        var looks = timer.scheduleWithFixedDelay(
-                () -> transport().look(division), LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        var checks = timer.scheduleWithFixedDelay(
+                () -> transport().checkFollowers(division),
+                CHECK_INTERVAL_MILLIS,
+                CHECK_INTERVAL_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
-    private NamedMembers transport() {
-        return (NamedMembers) server.getServerRpc();
+    private MemberIdTransport transport() {
+        return (MemberIdTransport) server.getServerRpc();
     }
 
     /** Returns the underlying Ratis division. Visible for testing. */
@@ -208,7 +238,7 @@ public final class RatisNode implements Electorate {
     }
 
     /** Returns the log entries on this node's disk, which are readable after {@link #start}. */
-    public StoredEntries storedEntries() {
+    public LocalLogReader storedEntries() {
         return retained;
     }
 
@@ -218,16 +248,16 @@ public final class RatisNode implements Electorate {
     }
 
     /** Returns the status of the disk that holds the Raft log. */
-    public NodeDisk disk() {
+    public MonitoredDisk disk() {
         return disk;
     }
 
     @Override
-    public void stand(boolean stands) {
+    public void setElectable(boolean stands) {
         if (stands) {
-            candidacy.withdraw();
+            eligibility.enable();
         } else {
-            candidacy.object();
+            eligibility.disable();
         }
     }
 
@@ -242,7 +272,7 @@ public final class RatisNode implements Electorate {
     }
 
     /** Returns the repairs that were made to the Raft files at startup. */
-    public Repairs repairs() {
+    public RepairRecorder repairs() {
         return repairs;
     }
 
@@ -258,7 +288,7 @@ public final class RatisNode implements Electorate {
 
     /** Returns how long this process took to write and fsync its last snapshot, or 0 if it has written none. */
     public long snapshotNanos() {
-        return snapshots.writtenInNanos();
+        return snapshots.lastWriteNanos();
     }
 
     /**
@@ -272,8 +302,8 @@ public final class RatisNode implements Electorate {
     }
 
     @Override
-    public void membersMoved() {
-        names.changed();
+    public void onAddressChange() {
+        names.refreshAll();
     }
 
     /** Returns false once Ratis has closed this member for any reason. A closed member never recovers. */
@@ -296,16 +326,16 @@ public final class RatisNode implements Electorate {
     }
 
     /** Returns the member's status for the watchdog. Does not block, even if Ratis is stuck. */
-    public MemberCondition condition() {
+    public RaftMemberStatus memberStatus() {
         var info = division.getInfo();
-        MemberCondition.Phase phase = switch (info.getLifeCycleState()) {
-            case NEW, STARTING -> MemberCondition.Phase.WAITING;
-            case RUNNING, PAUSING, PAUSED -> MemberCondition.Phase.MEMBER;
-            case EXCEPTION, CLOSING, CLOSED -> MemberCondition.Phase.CLOSED;
+        RaftMemberStatus.Phase phase = switch (info.getLifeCycleState()) {
+            case NEW, STARTING -> RaftMemberStatus.Phase.WAITING;
+            case RUNNING, PAUSING, PAUSED -> RaftMemberStatus.Phase.MEMBER;
+            case EXCEPTION, CLOSING, CLOSED -> RaftMemberStatus.Phase.CLOSED;
         };
-        boolean leads = phase == MemberCondition.Phase.MEMBER && info.isLeader();
-        long replicated = transport().progress().measure(leads ? disk.acknowledged() : Map.of());
-        return new MemberCondition(
+        boolean leads = phase == RaftMemberStatus.Phase.MEMBER && info.isLeader();
+        long replicated = transport().progress().measure(leads ? disk.followerIndexes() : Map.of());
+        return new RaftMemberStatus(
                 phase,
                 leads,
                 leads && info.isLeaderReady(),
@@ -325,12 +355,12 @@ public final class RatisNode implements Electorate {
     }
 
     @Override
-    public CompletableFuture<Void> changeVoters(Collection<Member> present, Collection<Member> voters) {
+    public CompletableFuture<Void> changeVoters(Collection<ClusterMember> present, Collection<ClusterMember> voters) {
         return requests.changeVoters(present, voters);
     }
 
     @Override
-    public List<Member> members() {
+    public List<ClusterMember> members() {
         RaftConfiguration configuration = division.getRaftConf();
         KnownMembers known = members;
         if (known.configuration() != configuration) {
@@ -340,20 +370,22 @@ public final class RatisNode implements Electorate {
         return known.list();
     }
 
-    private record KnownMembers(RaftConfiguration configuration, List<Member> list) {
+    private record KnownMembers(RaftConfiguration configuration, List<ClusterMember> list) {
         static KnownMembers of(RaftConfiguration configuration) {
-            Map<String, Member> all = new TreeMap<>();
+            Map<String, ClusterMember> all = new TreeMap<>();
             configuration
                     .getPreviousPeers()
-                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeers.member(peer)));
-            configuration.getCurrentPeers().forEach(peer -> all.put(peer.getId().toString(), RaftPeers.member(peer)));
+                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeerMapper.member(peer)));
+            configuration
+                    .getCurrentPeers()
+                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeerMapper.member(peer)));
             return new KnownMembers(configuration, List.copyOf(all.values()));
         }
     }
 
     /** Returns the follower with the highest match index. Any other successor would first have to catch up, while writes are rejected. */
     private String bestFollower() {
-        return disk.acknowledged().entrySet().stream()
+        return disk.followerIndexes().entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse(consensus.nodeId());
@@ -384,8 +416,8 @@ public final class RatisNode implements Electorate {
         election.stop();
         snapshots.stop();
         if (started) { // otherwise the log may not be open
-            raiseMark.run();
-            CacheEviction.awaitIdle(division.getMemberId(), this::awaitsFirstEntry);
+            markUpdater.run();
+            CacheEvictionWaiter.awaitIdle(division.getMemberId(), this::awaitsFirstEntry);
         }
         server.close();
         names.close(); // Ratis does not close a transport that never started

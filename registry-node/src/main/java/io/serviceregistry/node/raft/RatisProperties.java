@@ -1,5 +1,9 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.raft.storage.LogRecordFormat;
+import io.serviceregistry.node.raft.storage.SnapshotDirectory;
+import io.serviceregistry.node.raft.workaround.NodeRpcType;
+import io.serviceregistry.node.raft.workaround.SnapshotTransfer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
@@ -16,7 +20,7 @@ import org.apache.ratis.util.TimeDuration;
  * stale reads or store data in a temporary directory.
  */
 final class RatisProperties {
-    private static final TimeDuration A_WEEK = TimeDuration.valueOf(7, TimeUnit.DAYS);
+    private static final TimeDuration ONE_WEEK = TimeDuration.valueOf(7, TimeUnit.DAYS);
 
     private RatisProperties() {}
 
@@ -28,7 +32,7 @@ final class RatisProperties {
         setSnapshots(properties);
         setTimes(properties, settings);
         setTransport(properties, settings);
-        RatisSafety.require(properties, settings);
+        RatisSafetyCheck.require(properties, settings);
         return properties;
     }
 
@@ -49,12 +53,13 @@ final class RatisProperties {
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("64MB"));
         // The write buffer is direct memory, resident from startup. Ratis requires it to hold the largest entry.
         Log.setWriteBufferSize(
-                properties, SizeInBytes.valueOf(LogRecords.LARGEST_ENTRY.getSize() + RatisSafety.OVERHEAD_BYTES));
+                properties,
+                SizeInBytes.valueOf(LogRecordFormat.LARGEST_ENTRY.getSize() + RatisSafetyCheck.OVERHEAD_BYTES));
         Log.setPurgeUptoSnapshotIndex(properties, true); // a dead peer must not pin the log
         Log.setPurgePreservationLogNum(properties, settings.preservedEntries());
         // Purge as soon as possible: the gap counts entries, so large entries could retain any number of files.
         Log.setPurgeGap(properties, 1);
-        Log.Appender.setBufferByteLimit(properties, LogRecords.LARGEST_ENTRY);
+        Log.Appender.setBufferByteLimit(properties, LogRecordFormat.LARGEST_ENTRY);
         Log.Appender.setBufferElementLimit(
                 properties, 1_024); // bounds what Ratis reads beyond a batch of CatchUpAppender
         Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(SnapshotTransfer.CHUNK_BYTES));
@@ -75,7 +80,7 @@ final class RatisProperties {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
-        RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SnapshotDirectory.KEPT);
+        RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SnapshotDirectory.RETAINED);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
     }
 
@@ -94,7 +99,7 @@ final class RatisProperties {
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, seconds(1));
         // Effectively disabled: after a JVM pause of this length, Ratis closes itself but leaves the process running.
-        RaftServerConfigKeys.setCloseThreshold(properties, A_WEEK);
+        RaftServerConfigKeys.setCloseThreshold(properties, ONE_WEEK);
         RaftServerConfigKeys.setStagingTimeout(properties, seconds(60));
         RaftServerConfigKeys.setStagingCatchupGap(properties, 2_000);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.DEFAULT);
@@ -102,7 +107,7 @@ final class RatisProperties {
     }
 
     private static void setTransport(RaftProperties properties, RaftSettings settings) {
-        RaftConfigKeys.Rpc.setType(properties, new NodeRpc());
+        RaftConfigKeys.Rpc.setType(properties, new NodeRpcType());
         GrpcConfigKeys.Server.setHost(properties, settings.bindHost());
         GrpcConfigKeys.Server.setPort(properties, settings.self().raft().port());
         GrpcConfigKeys.Server.setHeartbeatChannel(properties, true); // Queued entries must not delay heartbeats.

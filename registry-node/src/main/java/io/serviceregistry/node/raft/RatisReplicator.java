@@ -1,10 +1,10 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.codec.CommandCodec;
-import io.serviceregistry.node.codec.EntryCodec;
-import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.codec.LogEntryCodec;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
@@ -53,9 +53,9 @@ final class RatisReplicator implements Replicator {
     }
 
     @Override
-    public CompletableFuture<List<Result>> propose(Entry entry) {
-        byte[] bytes = EntryCodec.encode(entry);
-        PendingEntry pending = new PendingEntry(entry, bytes);
+    public CompletableFuture<List<CommandResult>> propose(LogEntry entry) {
+        byte[] bytes = LogEntryCodec.encode(entry);
+        PendingLogEntry pending = new PendingLogEntry(entry, bytes);
         if (bytes.length > MAX_ENTRY_BYTES) {
             pending.results().completeExceptionally(new NotProposedException(Reason.OVERLOADED));
             return pending.results();
@@ -70,28 +70,28 @@ final class RatisReplicator implements Replicator {
                 .build();
         try {
             var unused = protocol.submitClientRequestAsync(request)
-                    .whenComplete((reply, failure) -> settle(pending, reply, failure));
+                    .whenComplete((reply, failure) -> onReply(pending, reply, failure));
         } catch (IOException | RuntimeException e) {
-            settle(pending, null, e);
+            onReply(pending, null, e);
         }
         return pending.results();
     }
 
-    private static void settle(PendingEntry pending, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
+    private static void onReply(PendingLogEntry pending, @Nullable RaftClientReply reply, @Nullable Throwable failure) {
         if (reply != null && reply.isSuccess()) {
             // Normally a no-op, as apply has completed the results. Otherwise the caller must not wait forever.
             pending.results().completeExceptionally(new IndeterminateOutcomeException("the results were lost"));
             return;
         }
-        RaftException refused = reply == null ? null : reply.getException();
+        RaftException rejection = reply == null ? null : reply.getException();
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (pending.isAppended()) {
             pending.results()
                     .completeExceptionally(
                             new IndeterminateOutcomeException("leadership was lost before the entry was committed: "
-                                    + (refused == null ? cause : refused)));
+                                    + (rejection == null ? cause : rejection)));
         } else {
-            boolean full = refused instanceof ResourceUnavailableException;
+            boolean full = rejection instanceof ResourceUnavailableException;
             pending.results()
                     .completeExceptionally(new NotProposedException(full ? Reason.OVERLOADED : Reason.NOT_LEADER));
         }

@@ -1,15 +1,27 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.codec.CommittedEntries;
+import io.serviceregistry.node.codec.CommittedEntryReader;
 import io.serviceregistry.node.codec.SnapshotFile;
 import io.serviceregistry.node.codec.UnknownCommandException;
-import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
+import io.serviceregistry.node.raft.storage.AcknowledgedIndexMark;
+import io.serviceregistry.node.raft.storage.RaftConfigurationFile;
+import io.serviceregistry.node.raft.storage.RaftFileSync;
+import io.serviceregistry.node.raft.storage.SnapshotDirectory;
+import io.serviceregistry.node.raft.storage.SnapshotInstaller;
+import io.serviceregistry.node.raft.storage.SnapshotPreload;
+import io.serviceregistry.node.raft.storage.StorageRecovery;
+import io.serviceregistry.node.raft.storage.TermAndVoteFile;
+import io.serviceregistry.node.raft.storage.VotingFence;
+import io.serviceregistry.node.raft.workaround.LogReadFailureListener;
+import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
+import io.serviceregistry.node.raft.workaround.election.CandidacyPeriod;
 import io.serviceregistry.node.replication.LogApplier;
-import io.serviceregistry.node.replication.NewerLevelException;
+import io.serviceregistry.node.replication.UnsupportedFeatureLevelException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -49,35 +61,35 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
     private final BackgroundSnapshots snapshots;
     private final SnapshotPreload preload;
     private final FaultHandler faults;
-    private final AcknowledgedMark acknowledged;
+    private final AcknowledgedIndexMark acknowledged;
     private final VotingFence fence;
-    private final ConfigurationFile configurationFile;
-    private @Nullable SnapshotInstall install;
-    private final EntryReading reading;
-    private final TermOrderGuard order;
-    private final CommittedEntries entries = new CommittedEntries();
+    private final RaftConfigurationFile configurationFile;
+    private @Nullable SnapshotInstaller install;
+    private final LogEntryTransformer transformer;
+    private final AppendVoteOrderGuard order;
+    private final CommittedEntryReader entries = new CommittedEntryReader();
     private volatile RaftServer.@Nullable Division division;
-    private volatile @Nullable VoteFile votes;
+    private volatile @Nullable TermAndVoteFile votes;
     private volatile long configurationTerm;
     private volatile long readyTerm;
 
     RatisStateMachine(
             String clusterId,
-            RaftSurroundings surroundings,
+            RaftDependencies deps,
             BackgroundSnapshots snapshots,
             StorageRecovery recovered,
-            EntryReading reading,
-            TermOrderGuard order) {
+            LogEntryTransformer transformer,
+            AppendVoteOrderGuard order) {
         this.clusterId = clusterId;
-        this.applier = surroundings.applier();
-        this.preload = surroundings.preload();
+        this.applier = deps.applier();
+        this.preload = deps.preload();
         this.snapshots = snapshots;
         this.acknowledged = recovered.acknowledged();
         this.fence = recovered.fence();
         this.configurationFile = recovered.configuration();
-        this.faults = surroundings.faults();
-        this.storage = new SnapshotDirectory(snapshots::sending);
-        this.reading = reading;
+        this.faults = deps.faults();
+        this.storage = new SnapshotDirectory(snapshots::onSend);
+        this.transformer = transformer;
         this.order = order;
     }
 
@@ -95,10 +107,10 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
     }
 
     private void open(RaftServer server, RaftServer.Division division, RaftStorage raftStorage) throws IOException {
-        StoredFiles.makeDurable(raftStorage);
-        votes = VoteFile.install(raftStorage, server.getId(), () -> beforeOwnVote(division), faults);
-        SnapshotInstall ours =
-                SnapshotInstall.in(raftStorage.getStorageDir().getRoot().toPath());
+        RaftFileSync.makeDurable(raftStorage);
+        votes = TermAndVoteFile.install(raftStorage, server.getId(), () -> beforeOwnVote(division), faults);
+        SnapshotInstaller ours =
+                SnapshotInstaller.in(raftStorage.getStorageDir().getRoot().toPath());
         install = ours;
         storage.init(raftStorage);
         snapshots.start(storage, ours);
@@ -114,7 +126,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
             faults.onFault(FaultKind.BROKEN_INVARIANT, "became a candidate while it is repairing its log", null);
             return false;
         }
-        return order.awaitEntries(new Campaign(division)::isOn);
+        return order.awaitAppends(new CandidacyPeriod(division)::isOngoing);
     }
 
     /**
@@ -123,16 +135,16 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
      */
     @Override
     public void pause() {
-        SnapshotInstall ours = install;
+        SnapshotInstaller ours = install;
         if (ours == null) {
             throw new IllegalStateException("not initialized");
         }
         try {
             if (getLifeCycleState() != LifeCycle.State.RUNNING) {
-                ours.refuse();
+                ours.discardReceived();
                 throw new IOException("the previous snapshot is still being loaded");
             }
-            ours.admit();
+            ours.verify();
         } catch (IOException e) {
             LOG.warn("Rejected a snapshot from the leader: {}", e.getMessage());
             throw new UncheckedIOException(e);
@@ -150,7 +162,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         } catch (IOException e) {
             faults.onDiskFailure("an installed snapshot cannot be read or made durable", e);
             throw e;
-        } catch (NewerLevelException e) {
+        } catch (UnsupportedFeatureLevelException e) {
             faults.onFault(FaultKind.NEWER_LEVEL, String.valueOf(e.getMessage()), null);
             throw e;
         } catch (RuntimeException e) {
@@ -174,7 +186,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         RegistryState restored = preload.readState(file, clusterId);
         restored.skipTo(latest.getTerm(), latest.getIndex());
         setLastAppliedTermIndex(latest.getTermIndex());
-        snapshots.loaded(latest.getTermIndex(), applier.restore(restored));
+        snapshots.onRestored(latest.getTermIndex(), applier.restore(restored));
     }
 
     @Override
@@ -188,18 +200,18 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
                 .setClientRequest(request)
                 .setStateMachine(this)
                 .setLogData(request.getMessage().getContent());
-        if (request.getMessage() instanceof PendingEntry pending) {
+        if (request.getMessage() instanceof PendingLogEntry pending) {
             return builder.setStateMachineContext(pending).build();
         }
         // Entries are only proposed in-process, so this request came from an external Ratis client.
-        TransactionContext refused = builder.build();
-        refused.setException(new StateMachineException("only the node itself may submit entries"));
-        return refused;
+        TransactionContext rejected = builder.build();
+        rejected.setException(new StateMachineException("only the node itself may submit entries"));
+        return rejected;
     }
 
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) {
-        if (transaction.getStateMachineContext() instanceof PendingEntry pending) {
+        if (transaction.getStateMachineContext() instanceof PendingLogEntry pending) {
             pending.markAppended();
         }
         return transaction;
@@ -209,8 +221,8 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto logged = transaction.getLogEntry();
         try {
-            apply(logged, transaction.getStateMachineContext() instanceof PendingEntry own ? own : null);
-        } catch (NewerLevelException | UnknownCommandException e) {
+            apply(logged, transaction.getStateMachineContext() instanceof PendingLogEntry own ? own : null);
+        } catch (UnsupportedFeatureLevelException | UnknownCommandException e) {
             faults.onFault(FaultKind.NEWER_LEVEL, String.valueOf(e.getMessage()), null);
             throw e;
         } catch (RuntimeException | Error e) {
@@ -221,9 +233,9 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    private void apply(LogEntryProto logged, @Nullable PendingEntry own) {
+    private void apply(LogEntryProto logged, @Nullable PendingLogEntry own) {
         var data = logged.getStateMachineLogEntry().getLogData();
-        Entry entry = reading.read(
+        LogEntry entry = transformer.transform(
                 logged.getTerm(), entries.read(data.asReadOnlyByteBuffer(), own == null ? null : own.entry()));
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
         acknowledged.raise(logged.getTerm(), logged.getIndex());
@@ -233,7 +245,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
                 entry,
                 own == null ? null : own.results(),
                 isCommitted(logged.getIndex() + 1));
-        snapshots.applied(image, entry.commands().size(), data.size());
+        snapshots.onApplied(image, entry.commands().size(), data.size());
     }
 
     /**
@@ -286,7 +298,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
         if (self.getPeerId().equals(leaderId)) {
             requireElection();
         }
-        applier.listener().leaderChanged(leaderId == null ? "" : leaderId.toString());
+        applier.listener().onLeaderChange(leaderId == null ? "" : leaderId.toString());
     }
 
     /**
@@ -296,12 +308,14 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
      */
     private void requireElection() {
         RaftServer.Division own = division;
-        VoteFile ours = votes;
-        if (own != null && ours != null && ours.stoodFor() != own.getInfo().getCurrentTerm()) {
+        TermAndVoteFile ours = votes;
+        if (own != null
+                && ours != null
+                && ours.lastCandidateTerm() != own.getInfo().getCurrentTerm()) {
             faults.onFault(
                     FaultKind.BROKEN_INVARIANT,
                     "became the leader of term " + own.getInfo().getCurrentTerm()
-                            + ", but was last a candidate in term " + ours.stoodFor(),
+                            + ", but was last a candidate in term " + ours.lastCandidateTerm(),
                     null);
         }
     }
@@ -310,7 +324,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
     public void notifyLeaderReady() {
         // This thread has just applied the configuration entry of the leader's own term.
         readyTerm = configurationTerm;
-        applier.listener().leaderReady();
+        applier.listener().onLeaderReady();
     }
 
     @Override
@@ -321,7 +335,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
 
     /** Stops the node, so that another one becomes the leader and the next start repairs the log. */
     @Override
-    public void logUnreadable(Throwable cause) {
+    public void onLogReadFailure(Throwable cause) {
         faults.onFault(FaultKind.DISK_FAILED, "the Raft log cannot be read", cause);
     }
 
@@ -333,7 +347,7 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
 
     /** Returns the file of term and vote, or null before startup. */
     @Nullable
-    VoteFile votes() {
+    TermAndVoteFile votes() {
         return votes;
     }
 

@@ -1,17 +1,17 @@
 package io.serviceregistry.node.replica;
 
-import io.serviceregistry.node.agreement.Founder;
-import io.serviceregistry.node.agreement.LevelRaiser;
-import io.serviceregistry.node.agreement.StateComparer;
-import io.serviceregistry.node.lease.DueEnder;
+import io.serviceregistry.node.consistency.BootstrapIdProposer;
+import io.serviceregistry.node.consistency.ConsistencyChecker;
+import io.serviceregistry.node.consistency.FeatureLevelRaiser;
 import io.serviceregistry.node.lease.RenewalBatcher;
-import io.serviceregistry.node.replication.CoalescedReadBarrier;
+import io.serviceregistry.node.lease.TimedStateExpirer;
 import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.replication.Peers;
-import io.serviceregistry.node.replication.ReadIndexLeader;
+import io.serviceregistry.node.replication.PeerFeatureLevels;
+import io.serviceregistry.node.replication.PeerTransport;
 import io.serviceregistry.node.replication.Replicator;
-import io.serviceregistry.node.replication.SupportedLevels;
-import io.serviceregistry.node.replication.WritePath;
+import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
+import io.serviceregistry.node.replication.read.ReadIndexHandler;
+import io.serviceregistry.node.replication.write.WritePath;
 import io.serviceregistry.node.time.Clock;
 import java.util.List;
 
@@ -25,7 +25,7 @@ public final class Replica {
     private final ReplicaState state;
     private final WritePath writes;
     private final RenewalBatcher renewals;
-    private final ReadIndexLeader readIndexes;
+    private final ReadIndexHandler readIndexes;
     private final CoalescedReadBarrier barrier;
 
     /**
@@ -33,7 +33,7 @@ public final class Replica {
      *
      * @param log the log whose entries are applied to {@code state}
      */
-    public <P extends Peers & SupportedLevels> Replica(
+    public <P extends PeerTransport & PeerFeatureLevels> Replica(
             ReplicaSettings settings,
             ReplicaState state,
             Replicator log,
@@ -50,18 +50,18 @@ public final class Replica {
                 List.of(
                         state.expirer(),
                         state.remover(),
-                        new DueEnder(),
-                        new Closer(settings.closes()),
-                        new StateComparer(state.notes(), consensus, peers, clock),
-                        new LevelRaiser(settings.supportedLevel(), consensus, peers, clock),
-                        new Founder(clock)),
+                        new TimedStateExpirer(),
+                        new AccessControlEnabler(settings.enforceAccess()),
+                        new ConsistencyChecker(state.digests(), consensus, peers, clock),
+                        new FeatureLevelRaiser(settings.supportedLevel(), consensus, peers, clock),
+                        new BootstrapIdProposer(clock)),
                 settings.writes(),
                 clock,
                 threads.timer(),
                 threads.completions(),
                 threads.loops());
         this.renewals = new RenewalBatcher(writes);
-        this.readIndexes = new ReadIndexLeader(consensus, peers, settings.readAttempt(), clock, threads.timer());
+        this.readIndexes = new ReadIndexHandler(consensus, peers, settings.readIndexTimeout(), clock, threads.timer());
         this.barrier = new CoalescedReadBarrier(
                 consensus,
                 readIndexes,
@@ -72,8 +72,8 @@ public final class Replica {
                 threads.timer(),
                 threads.completions(),
                 threads.loops(),
-                settings.readAttempt());
-        state.reports().tell(writes::wake, () -> barrier.ageMillis().isPresent());
+                settings.readIndexTimeout());
+        state.reports().setCallbacks(writes::wake, () -> barrier.ageMillis().isPresent());
     }
 
     /** Returns the state that results from the log entries applied on this node. */
@@ -97,7 +97,7 @@ public final class Replica {
     }
 
     /** Returns the handler that serves read index requests while this node is the leader. */
-    public ReadIndexLeader readIndexes() {
+    public ReadIndexHandler readIndexes() {
         return readIndexes;
     }
 }

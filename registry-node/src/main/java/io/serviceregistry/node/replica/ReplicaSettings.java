@@ -1,6 +1,6 @@
 package io.serviceregistry.node.replica;
 
-import io.serviceregistry.node.replication.WriteConfig;
+import io.serviceregistry.node.replication.write.WriteConfig;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
 
@@ -8,15 +8,15 @@ import java.time.Duration;
  * The configuration of one replica.
  *
  * @param supportedLevel the highest feature level that the replica supports
- * @param comparedEvery the number of log entries between the state digests recorded for consistency checks
- * @param readAttempt how long another node may take to confirm a read before the request is retried
- * @param closes true if the replica turns on the enforcement of access control when it is the leader
+ * @param digestInterval the number of log entries between the state digests recorded for consistency checks
+ * @param readIndexTimeout how long another node may take to confirm a read before the request is retried
+ * @param enforceAccess true if the replica turns on the enforcement of access control when it is the leader
  */
 public record ReplicaSettings(
         String nodeId,
         int supportedLevel,
-        int comparedEvery,
+        int digestInterval,
         WatchLimits watches,
         WriteConfig writes,
-        Duration readAttempt,
-        boolean closes) {}
+        Duration readIndexTimeout,
+        boolean enforceAccess) {}

@@ -1,29 +1,29 @@
 package io.serviceregistry.node.replica;
 
-import io.serviceregistry.node.agreement.DigestNotes;
-import io.serviceregistry.node.agreement.Divergence;
-import io.serviceregistry.node.agreement.OwnState;
+import io.serviceregistry.node.consistency.DigestHistory;
+import io.serviceregistry.node.consistency.DigestMismatch;
+import io.serviceregistry.node.consistency.LocalStateVerifier;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.lease.CriticalRemover;
+import io.serviceregistry.node.lease.CriticalInstanceRemover;
 import io.serviceregistry.node.lease.LeaseExpirer;
 import io.serviceregistry.node.replication.LogApplier;
-import io.serviceregistry.node.replication.Views;
+import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.watch.WatchHub;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The applied state of one node, and the components that are notified of its changes. The Raft layer feeds its {@link #applier}. */
 public final class ReplicaState {
-    private final Views views;
-    private final DigestNotes notes;
-    private final OwnState judged;
+    private final ViewPublisher views;
+    private final DigestHistory digests;
+    private final LocalStateVerifier verifier;
     private final LeaseExpirer expirer = new LeaseExpirer();
-    private final CriticalRemover remover = new CriticalRemover();
+    private final CriticalInstanceRemover remover = new CriticalInstanceRemover();
     private final WatchHub watches;
-    private final ChangeCounts counts = new ChangeCounts();
-    private final ChangeReports reports;
+    private final ChangeCounters counts = new ChangeCounters();
+    private final ChangeDispatcher reports;
     private final LogApplier applier;
 
     /**
@@ -31,13 +31,15 @@ public final class ReplicaState {
      *
      * @param onDivergence called on the apply thread when the state diverges, and with empty when it matches again; must not block
      */
-    public ReplicaState(ReplicaSettings settings, ReplicaThreads threads, Consumer<Optional<Divergence>> onDivergence) {
-        this.views = new Views(new CatalogView(new RegistryState(StateImage.empty()).image()), threads.completions());
-        this.notes = new DigestNotes(settings.comparedEvery());
-        this.judged = new OwnState(settings.nodeId(), notes, onDivergence);
+    public ReplicaState(
+            ReplicaSettings settings, ReplicaThreads threads, Consumer<Optional<DigestMismatch>> onDivergence) {
+        this.views = new ViewPublisher(
+                new CatalogView(new RegistryState(StateImage.empty()).image()), threads.completions());
+        this.digests = new DigestHistory(settings.digestInterval());
+        this.verifier = new LocalStateVerifier(settings.nodeId(), digests, onDivergence);
         this.watches = new WatchHub(settings.watches(), views::current, threads.watchMarks(), threads.watchFanout());
-        this.reports = new ChangeReports(expirer, remover, watches, counts, threads.completions());
-        this.applier = new LogApplier(views, reports, judged, settings.supportedLevel());
+        this.reports = new ChangeDispatcher(expirer, remover, watches, counts, threads.completions());
+        this.applier = new LogApplier(views, reports, verifier, settings.supportedLevel());
     }
 
     /** Returns the applier that committed log entries must be passed to. */
@@ -46,23 +48,23 @@ public final class ReplicaState {
     }
 
     /** Adds a listener for all catalog changes. Must be called before the log is replayed. */
-    public void tell(ChangeFollower follower) {
-        reports.add(follower);
+    public void addListener(CatalogListener listener) {
+        reports.add(listener);
     }
 
     /** Returns the publisher of the catalog views. */
-    public Views views() {
+    public ViewPublisher views() {
         return views;
     }
 
     /** Returns the verifier that tracks whether this state matches that of the other nodes. */
-    public OwnState judged() {
-        return judged;
+    public LocalStateVerifier verifier() {
+        return verifier;
     }
 
     /** Returns the recent state digests, which the leader requests for consistency checks. */
-    public DigestNotes notes() {
-        return notes;
+    public DigestHistory digests() {
+        return digests;
     }
 
     /** Returns the hub of all watches on this replica. */
@@ -71,7 +73,7 @@ public final class ReplicaState {
     }
 
     /** Returns the counters of instance changes by reason. */
-    public ChangeCounts counts() {
+    public ChangeCounters counts() {
         return counts;
     }
 
@@ -79,11 +81,11 @@ public final class ReplicaState {
         return expirer;
     }
 
-    CriticalRemover remover() {
+    CriticalInstanceRemover remover() {
         return remover;
     }
 
-    ChangeReports reports() {
+    ChangeDispatcher reports() {
         return reports;
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.replica;
 
-import io.serviceregistry.node.replication.EventLoops;
+import io.serviceregistry.node.replication.EventLoopLookup;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -16,6 +16,6 @@ import java.util.concurrent.ScheduledExecutorService;
 public record ReplicaThreads(
         ScheduledExecutorService timer,
         Executor completions,
-        EventLoops loops,
+        EventLoopLookup loops,
         Executor watchMarks,
         Executor watchFanout) {}

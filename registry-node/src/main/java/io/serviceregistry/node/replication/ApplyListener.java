@@ -10,14 +10,14 @@ import java.util.List;
  */
 public interface ApplyListener {
     /** Called with the catalog changes of applied commands, in log order. One call may cover many log entries. */
-    void changed(List<ChangeSet> changes);
+    void onChanges(List<ChangeSet> changes);
 
     /** Called after the state was restored from a local or received snapshot. The changes that led to that state are not reported. */
-    void restored(CatalogView view);
+    void onRestore(CatalogView view);
 
     /** Called when the leader changes; {@code leaderId} is empty if no leader is known. Runs while Ratis holds its locks. */
-    void leaderChanged(String leaderId);
+    void onLeaderChange(String leaderId);
 
     /** Called on the apply thread when this node is the leader and is ready to propose entries in its own term. */
-    void leaderReady();
+    void onLeaderReady();
 }

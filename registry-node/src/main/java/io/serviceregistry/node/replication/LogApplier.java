@@ -1,9 +1,9 @@
 package io.serviceregistry.node.replication;
 
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.ReplicatedState;
 import io.serviceregistry.node.core.state.StateImage;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class LogApplier {
     private static final int MAX_UNREPORTED = 500;
 
-    private final Views views;
+    private final ViewPublisher views;
     private final ApplyListener listener;
-    private final StateJudge judge;
+    private final StateVerifier verifier;
     private final int supportedLevel;
     private final List<ChangeSet> unreported = new ArrayList<>();
     private ReplicatedState state = new RegistryState(StateImage.empty());
@@ -36,10 +36,10 @@ public final class LogApplier {
     /**
      * @param supportedLevel the highest feature level that this node supports
      */
-    public LogApplier(Views views, ApplyListener listener, StateJudge judge, int supportedLevel) {
+    public LogApplier(ViewPublisher views, ApplyListener listener, StateVerifier verifier, int supportedLevel) {
         this.views = views;
         this.listener = listener;
-        this.judge = judge;
+        this.verifier = verifier;
         this.supportedLevel = supportedLevel;
     }
 
@@ -49,24 +49,24 @@ public final class LogApplier {
     }
 
     /** Returns the verifier that decides whether this node's state may be served and saved in snapshots. */
-    public StateJudge judge() {
-        return judge;
+    public StateVerifier verifier() {
+        return verifier;
     }
 
     /**
      * Replaces the state with that of a local or received snapshot.
      *
-     * @throws NewerLevelException if the snapshot needs a newer version of the node; the previous state is retained
+     * @throws UnsupportedFeatureLevelException if the snapshot needs a newer version of the node; the previous state is retained
      */
     public StateImage restore(ReplicatedState restored) {
         StateImage image = restored.image();
         requireSupported(image);
         report();
         state = restored;
-        judge.restored(image);
+        verifier.onRestore(image);
         CatalogView view = new CatalogView(image);
         views.publish(view);
-        listener.restored(view);
+        listener.onRestore(view);
         return image;
     }
 
@@ -75,14 +75,18 @@ public final class LogApplier {
      *
      * @param proposer the future for the results if this node proposed the entry, otherwise null
      * @param more whether the next entry is already available to apply
-     * @throws NewerLevelException if the entry needs a newer version of the node
+     * @throws UnsupportedFeatureLevelException if the entry needs a newer version of the node
      */
     public StateImage apply(
-            long term, long logIndex, Entry entry, @Nullable CompletableFuture<List<Result>> proposer, boolean more) {
+            long term,
+            long logIndex,
+            LogEntry entry,
+            @Nullable CompletableFuture<List<CommandResult>> proposer,
+            boolean more) {
         state.beginEntry(entry.header(term, logIndex));
-        List<Result> results = new ArrayList<>(entry.commands().size());
+        List<CommandResult> results = new ArrayList<>(entry.commands().size());
         for (LoggedCommand command : entry.commands()) {
-            RegistryState.Applied applied = state.apply(command);
+            RegistryState.ApplyResult applied = state.apply(command);
             results.add(applied.result());
             if (applied.changes() != null) {
                 unreported.add(applied.changes());
@@ -93,7 +97,7 @@ public final class LogApplier {
             report();
         }
         if (proposer != null) {
-            answer(proposer, results);
+            completeProposal(proposer, results);
         }
         return image;
     }
@@ -108,7 +112,7 @@ public final class LogApplier {
 
     private void report() {
         if (!unreported.isEmpty()) {
-            listener.changed(List.copyOf(unreported));
+            listener.onChanges(List.copyOf(unreported));
             unreported.clear();
         }
     }
@@ -116,7 +120,7 @@ public final class LogApplier {
     private StateImage publish() {
         StateImage image = state.image();
         requireSupported(image);
-        judge.applied(image);
+        verifier.onApply(image);
         views.publish(new CatalogView(image));
         return image;
     }
@@ -127,7 +131,7 @@ public final class LogApplier {
      */
     private void requireSupported(StateImage image) {
         if (image.featureLevel() > supportedLevel) {
-            throw new NewerLevelException(image.featureLevel(), supportedLevel);
+            throw new UnsupportedFeatureLevelException(image.featureLevel(), supportedLevel);
         }
     }
 
@@ -135,8 +139,8 @@ public final class LogApplier {
      * Completes a proposal with its results. If this node's state has diverged, the results may be wrong and are withheld, although the
      * committed commands still take effect.
      */
-    private void answer(CompletableFuture<List<Result>> proposer, List<Result> results) {
-        if (judge.isTrusted()) {
+    private void completeProposal(CompletableFuture<List<CommandResult>> proposer, List<CommandResult> results) {
+        if (verifier.isTrusted()) {
             proposer.complete(results);
         } else {
             proposer.completeExceptionally(

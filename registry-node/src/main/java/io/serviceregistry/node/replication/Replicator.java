@@ -1,8 +1,8 @@
 package io.serviceregistry.node.replication;
 
-import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Result;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,7 +15,7 @@ public interface Replicator {
      *     {@link NotProposedException} if the entry will never be applied, or with {@link IndeterminateOutcomeException}. Completed on the
      *     apply thread, so continuations must not block
      */
-    CompletableFuture<List<Result>> propose(Entry entry);
+    CompletableFuture<List<CommandResult>> propose(LogEntry entry);
 
     /** Returns the encoded size of a command in a log entry, in bytes. */
     int sizeOf(LoggedCommand command);

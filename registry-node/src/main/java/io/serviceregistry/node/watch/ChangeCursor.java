@@ -1,6 +1,6 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.watch.WatchContent.Changes;
+import io.serviceregistry.node.watch.WatchMessage.Changes;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -8,25 +8,25 @@ import java.util.List;
 /** Splits the events of one batch of revisions into watch messages of bounded size. Not thread-safe. */
 final class ChangeCursor {
     private final long fromRevision;
-    private final ChangeReader.Step step;
-    private final StepLimits limits;
+    private final ChangeLogReader.Batch batch;
+    private final WatchBatchLimits limits;
 
-    ChangeCursor(long fromRevision, ChangeReader.Step step, StepLimits limits) {
+    ChangeCursor(long fromRevision, ChangeLogReader.Batch batch, WatchBatchLimits limits) {
         this.fromRevision = fromRevision;
-        this.step = step;
+        this.batch = batch;
         this.limits = limits;
     }
 
     /** Returns the next message of the batch. Only the last one has {@code continues} set to false. */
     Changes next() {
-        Iterator<WatchEvent> events = step.events();
+        Iterator<WatchEvent> events = batch.events();
         List<WatchEvent> part = new ArrayList<>();
         long bytes = 0;
-        while (part.size() < limits.maxEvents() && bytes < limits.partBytes() && events.hasNext()) {
+        while (part.size() < limits.maxEvents() && bytes < limits.messageBytes() && events.hasNext()) {
             WatchEvent event = events.next();
             part.add(event);
-            bytes += InstanceSize.ofEvent(event);
+            bytes += InstanceSizeEstimator.ofEvent(event);
         }
-        return new Changes(fromRevision, step.toRevision(), step.coalesced(), events.hasNext(), part);
+        return new Changes(fromRevision, batch.toRevision(), batch.coalesced(), events.hasNext(), part);
     }
 }

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.core.change.Change;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.change.InstanceChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; one thread appends.
  */
 final class ChangeLog {
-    private record Kept(ChangeSet changes, long bytes) {}
+    private record SizedChangeSet(ChangeSet changes, long bytes) {}
 
     private final int maxChanges;
     private final long maxBytes;
     /** Change sets indexed by revision modulo the array length, which is a power of two. */
-    private @Nullable Kept[] ring = new @Nullable Kept[1 << 8];
+    private @Nullable SizedChangeSet[] ring = new @Nullable SizedChangeSet[1 << 8];
 
     private long last;
     private int count;
@@ -39,7 +39,7 @@ final class ChangeLog {
         if (count == ring.length) {
             grow();
         }
-        Kept entry = new Kept(next, bytes(next));
+        SizedChangeSet entry = new SizedChangeSet(next, bytes(next));
         last = next.revision();
         ring[slot(last)] = entry;
         count++;
@@ -75,7 +75,7 @@ final class ChangeLog {
         }
         List<ChangeSet> found = new ArrayList<>();
         for (long each = revision; each <= last && found.size() < limit; each++) {
-            Kept entry = ring[slot(each)];
+            SizedChangeSet entry = ring[slot(each)];
             if (entry == null) {
                 throw new IllegalStateException("revision " + each + " is missing between " + first() + " and " + last);
             }
@@ -86,7 +86,7 @@ final class ChangeLog {
 
     private void dropOldest() {
         int oldest = slot(first());
-        Kept dropped = ring[oldest];
+        SizedChangeSet dropped = ring[oldest];
         if (dropped != null) {
             changes -= size(dropped.changes());
             bytes -= dropped.bytes();
@@ -96,8 +96,8 @@ final class ChangeLog {
     }
 
     private void grow() {
-        @Nullable Kept[] former = ring;
-        ring = new @Nullable Kept[2 * former.length];
+        @Nullable SizedChangeSet[] former = ring;
+        ring = new @Nullable SizedChangeSet[2 * former.length];
         for (long each = first(); each <= last; each++) {
             ring[slot(each)] = former[(int) (each & (former.length - 1))];
         }
@@ -114,8 +114,8 @@ final class ChangeLog {
 
     private static long bytes(ChangeSet set) {
         long bytes = 0;
-        for (Change change : set.changes()) {
-            bytes += InstanceSize.of(change.before()) + InstanceSize.of(change.after());
+        for (InstanceChange change : set.changes()) {
+            bytes += InstanceSizeEstimator.of(change.before()) + InstanceSizeEstimator.of(change.after());
         }
         return bytes;
     }

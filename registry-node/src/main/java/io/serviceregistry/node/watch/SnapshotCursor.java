@@ -11,16 +11,16 @@ import java.util.List;
 
 /** Iterates over the instances of a view that match a watch filter, in chunks of bounded size. Not thread-safe. */
 final class SnapshotCursor {
-    private static final int SERVICES_AT_ONCE = 100;
+    private static final int PAGE_SIZE = 100;
 
     private final CatalogView view;
     private final WatchFilter filter;
-    private final StepLimits limits;
+    private final WatchBatchLimits limits;
     private Iterator<Service> services;
     private Iterator<InstanceView> instances = Collections.emptyIterator();
     private String lastService = "";
 
-    SnapshotCursor(CatalogView view, WatchFilter filter, StepLimits limits) {
+    SnapshotCursor(CatalogView view, WatchFilter filter, WatchBatchLimits limits) {
         this.view = view.catalogOnly();
         this.filter = filter;
         this.limits = limits;
@@ -35,11 +35,11 @@ final class SnapshotCursor {
     List<InstanceView> next() {
         List<InstanceView> part = new ArrayList<>();
         long bytes = 0;
-        while (part.size() < limits.maxEvents() && bytes < limits.partBytes() && advance()) {
+        while (part.size() < limits.maxEvents() && bytes < limits.messageBytes() && advance()) {
             InstanceView instance = instances.next();
             if (filter.matches(instance)) {
                 part.add(instance);
-                bytes += InstanceSize.of(instance);
+                bytes += InstanceSizeEstimator.of(instance);
             }
         }
         return part;
@@ -72,6 +72,6 @@ final class SnapshotCursor {
     }
 
     private Iterator<Service> page() {
-        return view.services(filter.namespace(), lastService, SERVICES_AT_ONCE).iterator();
+        return view.services(filter.namespace(), lastService, PAGE_SIZE).iterator();
     }
 }

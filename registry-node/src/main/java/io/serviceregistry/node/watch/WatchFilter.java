@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Selects the instances that a watch covers.
  *
  * @param services the watched services, or empty for the whole namespace
- * @param keeps selects among their instances; evaluated before and after each change, so it must depend only on the instance
+ * @param predicate selects among their instances; evaluated before and after each change, so it must depend only on the instance
  */
-public record WatchFilter(String namespace, SortedSet<String> services, Predicate<InstanceView> keeps) {
+public record WatchFilter(String namespace, SortedSet<String> services, Predicate<InstanceView> predicate) {
     /** Returns true if the watch includes the given service. */
     boolean covers(ServiceKey service) {
         return service.namespace().equals(namespace) && (services.isEmpty() || services.contains(service.service()));
@@ -20,6 +20,6 @@ public record WatchFilter(String namespace, SortedSet<String> services, Predicat
 
     /** Returns true if the instance is non-null and satisfies the predicate. Assumes that its service is covered. */
     boolean matches(@Nullable InstanceView instance) {
-        return instance != null && keeps.test(instance);
+        return instance != null && predicate.test(instance);
     }
 }

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.core.change.Change;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.change.InstanceChange;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
-import io.serviceregistry.node.watch.WatchStart.Resume;
+import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
+import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -33,9 +33,9 @@ public final class WatchHub {
     private final Supplier<CatalogView> current;
     private final Executor thread;
     private final Executor pool;
-    private final FairShare<Subscription> open;
-    private final Subscriptions subscriptions = new Subscriptions();
-    private final WatchCounts counts = new WatchCounts();
+    private final FairSlotPool<WatchSubscription> open;
+    private final SubscriptionIndex subscriptions = new SubscriptionIndex();
+    private final WatchCounters counts = new WatchCounters();
     /** Held while changes are appended or the subscriptions are accessed. */
     private final Lock marking = new ReentrantLock();
 
@@ -43,14 +43,14 @@ public final class WatchHub {
     private final AtomicInteger tasks = new AtomicInteger();
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private volatile long worstLag;
-    private long reviewedAtRevision;
-    private @Nullable RuntimeException ended;
+    private volatile long maxLag;
+    private long authorizedRevision;
+    private @Nullable RuntimeException closeCause;
 
     /**
      * Creates a hub with no watches.
      *
-     * @param current supplies the latest view, at least as new as the changes passed to {@link #changed}
+     * @param current supplies the latest view, at least as new as the changes passed to {@link #onChanges}
      * @param thread runs one task at a time, in order
      * @param pool runs the subscriptions
      */
@@ -60,16 +60,16 @@ public final class WatchHub {
         this.current = current;
         this.thread = thread;
         this.pool = pool;
-        this.open = new FairShare<>(
+        this.open = new FairSlotPool<>(
                 limits.maxWatches(), displaced -> displaced.end(new TooManyWatchesException(limits.maxWatches())));
     }
 
     /** Delivers catalog changes to the watches. Must be called in revision order, after the view with these changes is published. */
-    public void changed(List<ChangeSet> changes) {
+    public void onChanges(List<ChangeSet> changes) {
         if (!tryMarkInline(changes)) {
             enqueue(() -> {
                 changes.forEach(this::append);
-                reviewIfRightsChanged();
+                reauthorizeIfNeeded();
                 notifyListeners();
             });
         }
@@ -81,7 +81,7 @@ public final class WatchHub {
         }
         try {
             boolean inline = tasks.get() == 0
-                    && current.get().image().access().revision() == reviewedAtRevision
+                    && current.get().image().access().revision() == authorizedRevision
                     && isSmall(changes);
             if (inline) {
                 changes.forEach(this::append);
@@ -96,7 +96,7 @@ public final class WatchHub {
     private boolean isSmall(List<ChangeSet> changes) {
         int marks = 0;
         for (ChangeSet set : changes) {
-            for (Change change : set.changes()) {
+            for (InstanceChange change : set.changes()) {
                 marks += 1 + subscriptions.countOf(change.key().service());
                 if (marks > MAX_INLINE_MARKS) {
                     return false;
@@ -119,11 +119,11 @@ public final class WatchHub {
         });
     }
 
-    private void reviewIfRightsChanged() {
+    private void reauthorizeIfNeeded() {
         long revision = current.get().image().access().revision();
-        if (revision != reviewedAtRevision) {
-            reviewedAtRevision = revision;
-            subscriptions.all().forEach(Subscription::review);
+        if (revision != authorizedRevision) {
+            authorizedRevision = revision;
+            subscriptions.all().forEach(WatchSubscription::reauthorize);
         }
     }
 
@@ -141,16 +141,16 @@ public final class WatchHub {
     }
 
     /** Clears the change log and resyncs all watches, after the state was restored from a local or received snapshot. */
-    public void restored(CatalogView view) {
+    public void onRestore(CatalogView view) {
         enqueue(() -> {
             log.reset(view.image().revision());
-            subscriptions.all().forEach(each -> each.replace(view, Reason.STATE_REPLACED));
+            subscriptions.all().forEach(each -> each.resync(view, Reason.STATE_REPLACED));
             notifyListeners();
         });
     }
 
     /**
-     * Adds a listener that runs after the {@link #history} grows or is reset, and after {@link #endAll} and {@link #goOn}. It must not
+     * Adds a listener that runs after the {@link #history} grows or is reset, and after {@link #closeAll} and {@link #reopen}. It must not
      * block or throw.
      */
     public void addListener(Runnable listener) {
@@ -167,13 +167,13 @@ public final class WatchHub {
             long first = log.first();
             long last = log.last();
             long worst = 0;
-            for (Subscription each : subscriptions.all()) {
+            for (WatchSubscription each : subscriptions.all()) {
                 worst = Math.max(worst, each.lag(last));
                 each.tick(first);
-                each.review();
+                each.reauthorize();
             }
-            worstLag = worst;
-            subscriptions.nextTurn().forEach(each -> each.bookmark(last));
+            maxLag = worst;
+            subscriptions.nextBookmarkGroup().forEach(each -> each.bookmark(last));
         });
     }
 
@@ -182,36 +182,36 @@ public final class WatchHub {
      *
      * @throws TooManyWatchesException if the limit is reached and the caller has its fair share
      */
-    public Subscription watch(WatchStart start, WatchFilter filter, WatchOutlet outlet) {
-        String caller = start.permit().caller();
+    public WatchSubscription watch(WatchStartPoint start, WatchFilter filter, WatchSink sink) {
+        String caller = start.authorizer().caller();
         long position =
                 start.resume().map(Resume::revision).orElse(start.view().image().revision());
-        Subscription subscription = new Subscription(
+        WatchSubscription subscription = new WatchSubscription(
                 filter,
-                start.permit(),
-                outlet,
+                start.authorizer(),
+                sink,
                 position,
                 start.resume().isPresent() ? null : start.view(),
-                () -> limits.step().sharedBy(open.size()),
+                () -> limits.batch().sharedBy(open.size()),
                 log,
                 current,
                 pool,
                 counts,
-                done -> onEnd(caller, done));
+                done -> onClose(caller, done));
         if (!open.tryAdd(caller, subscription)) {
             throw new TooManyWatchesException(limits.maxWatches());
         }
-        enqueue(() -> begin(subscription, start));
+        enqueue(() -> register(subscription, start));
         return subscription;
     }
 
-    private void begin(Subscription subscription, WatchStart start) {
-        RuntimeException cause = ended;
+    private void register(WatchSubscription subscription, WatchStartPoint start) {
+        RuntimeException cause = closeCause;
         if (cause != null) {
             subscription.end(cause);
             return;
         }
-        if (subscription.isEnded()) {
+        if (subscription.isClosed()) {
             return; // displaced or cancelled before it started
         }
         subscriptions.add(subscription);
@@ -219,48 +219,48 @@ public final class WatchHub {
         if (resume == null) {
             follow(subscription, start.view().image().revision());
         } else if (!resume.sameCluster()) {
-            replace(subscription, start.view(), Reason.OTHER_CLUSTER);
+            resync(subscription, start.view(), Reason.OTHER_CLUSTER);
         } else if (resume.revision() + 1 < log.first()
-                || resume.revision() < start.permit().unchangedSince()) {
-            replace(subscription, start.view(), Reason.HISTORY_GONE);
+                || resume.revision() < start.authorizer().unchangedSince()) {
+            resync(subscription, start.view(), Reason.HISTORY_GONE);
         } else {
             follow(subscription, resume.revision());
             subscription.bookmark(Math.max(resume.revision(), log.last())); // confirms that the watch has resumed
         }
     }
 
-    private void replace(Subscription subscription, CatalogView view, Reason reason) {
-        subscription.replace(view, reason);
+    private void resync(WatchSubscription subscription, CatalogView view, Reason reason) {
+        subscription.resync(view, reason);
         follow(subscription, view.image().revision());
     }
 
-    private void follow(Subscription subscription, long position) {
+    private void follow(WatchSubscription subscription, long position) {
         if (position < log.last()) {
             subscription.changed(position + 1);
         }
         subscription.wake();
     }
 
-    /** Closes all watches with the given cause, and closes new watches likewise until {@link #goOn} is called. */
-    public void endAll(RuntimeException cause) {
+    /** Closes all watches with the given cause, and closes new watches likewise until {@link #reopen} is called. */
+    public void closeAll(RuntimeException cause) {
         enqueue(() -> {
-            ended = cause;
+            closeCause = cause;
             subscriptions.all().forEach(each -> each.end(cause));
             notifyListeners();
         });
     }
 
-    /** Accepts new watches again after {@link #endAll}. */
-    public void goOn() {
+    /** Accepts new watches again after {@link #closeAll}. */
+    public void reopen() {
         enqueue(() -> {
-            ended = null;
+            closeCause = null;
             notifyListeners();
         });
     }
 
     /** Returns read-only access to the retained changes. */
-    public ChangeHistory history() {
-        return new ChangeHistory(log);
+    public WatchHistory history() {
+        return new WatchHistory(log);
     }
 
     /** Returns the number of open watches. */
@@ -269,16 +269,16 @@ public final class WatchHub {
     }
 
     /** Returns the lag of the slowest watcher at the last tick, in revisions. */
-    public long worstLag() {
-        return worstLag;
+    public long maxLag() {
+        return maxLag;
     }
 
     /** Returns the counters of watch activity. */
-    public WatchCounts counts() {
+    public WatchCounters counts() {
         return counts;
     }
 
-    private void onEnd(String caller, Subscription subscription) {
+    private void onClose(String caller, WatchSubscription subscription) {
         open.remove(caller, subscription);
         enqueue(() -> subscriptions.remove(subscription));
     }

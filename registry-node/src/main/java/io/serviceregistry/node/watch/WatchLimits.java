@@ -6,11 +6,11 @@ package io.serviceregistry.node.watch;
  * @param maxChanges maximum number of instance changes retained in the change log
  * @param maxBytes approximate maximum size of the retained changes
  * @param maxWatches maximum number of open watches
- * @param step size limits for the batches and messages of each watch
+ * @param batch size limits for the batches and messages of each watch
  */
-public record WatchLimits(int maxChanges, long maxBytes, int maxWatches, StepLimits step) {
+public record WatchLimits(int maxChanges, long maxBytes, int maxWatches, WatchBatchLimits batch) {
     /** Creates watch limits with the default batch and message sizes. */
     public WatchLimits(int maxChanges, long maxBytes, int maxWatches) {
-        this(maxChanges, maxBytes, maxWatches, StepLimits.DEFAULT);
+        this(maxChanges, maxBytes, maxWatches, WatchBatchLimits.DEFAULT);
     }
 }

@@ -1,12 +1,12 @@
 package io.serviceregistry.node.auth;
 
-import static io.serviceregistry.node.testkit.Gates.hash;
-import static io.serviceregistry.node.testkit.Gates.holder;
+import static io.serviceregistry.node.testkit.AuthFixtures.hash;
+import static io.serviceregistry.node.testkit.AuthFixtures.tokenIdentity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.node.config.AuditConfig;
-import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.config.section.AuditConfig;
+import io.serviceregistry.node.core.access.CallerIdentity;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.io.IOException;
@@ -29,9 +29,9 @@ class AuditLogTest {
     }
 
     @Test
-    void aChangeIsOneLineWhateverItsText() throws IOException {
+    void escapesTextToOneAsciiLine() throws IOException {
         String text = "a\r\n\"b\u2028\u001b[2J";
-        log.add(holder("ana"), text, "OK", OptionalLong.of(7));
+        log.add(tokenIdentity("ana"), text, "OK", OptionalLong.of(7));
         log.flush();
 
         assertThat(Files.readString(file)).matches("[ -~]+\n").doesNotContain(hash("ana"));
@@ -42,22 +42,22 @@ class AuditLogTest {
     }
 
     @Test
-    void strangersPushNoChangeOut() throws IOException {
-        IntStream.range(0, AuditLog.MAX_REFUSALS + 500)
-                .forEach(i -> log.addRefusal(holder("x"), "register", "UNAUTHENTICATED"));
+    void limitsTheLinesOfDeniedRequests() throws IOException {
+        IntStream.range(0, AuditLog.MAX_DENIALS + 500)
+                .forEach(i -> log.addDenial(tokenIdentity("x"), "register", "UNAUTHENTICATED"));
         log.flush();
 
         assertThat(Files.readAllLines(file))
-                .hasSize(AuditLog.MAX_REFUSALS + 1)
+                .hasSize(AuditLog.MAX_DENIALS + 1)
                 .last()
                 .asString()
                 .contains("500 more calls");
     }
 
     @Test
-    void aFullFileIsPutAside() {
+    void rotatesAFullFile() {
         for (String what : List.of("x".repeat(16 << 10), "second")) {
-            log.add(holder("ana"), what, "OK", OptionalLong.empty());
+            log.add(tokenIdentity("ana"), what, "OK", OptionalLong.empty());
             log.flush();
         }
 
@@ -66,15 +66,15 @@ class AuditLogTest {
     }
 
     @Test
-    void linesThatCannotBeKeptAreCounted() throws IOException {
+    void countsDroppedLines() throws IOException {
         Files.delete(file);
         Files.createDirectory(file);
-        Identity caller = holder("ana");
-        IntStream.rangeClosed(0, AuditLog.MAX_WAITING)
+        CallerIdentity caller = tokenIdentity("ana");
+        IntStream.rangeClosed(0, AuditLog.MAX_QUEUED)
                 .forEach(i -> log.add(caller, "register", "OK", OptionalLong.empty()));
         assertThat(log.lost()).isEqualTo(1);
 
         log.flush();
-        assertThat(log.lost()).isEqualTo(AuditLog.MAX_WAITING + 1);
+        assertThat(log.lost()).isEqualTo(AuditLog.MAX_QUEUED + 1);
     }
 }

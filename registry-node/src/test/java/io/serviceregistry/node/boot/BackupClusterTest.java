@@ -8,12 +8,12 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
-import io.serviceregistry.node.codec.Backup;
+import io.serviceregistry.node.codec.BackupContents;
 import io.serviceregistry.node.codec.BackupFile;
 import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.state.Restoration;
+import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.directory.Restore;
+import io.serviceregistry.node.datadir.BackupRestore;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.Concurrently;
@@ -55,11 +55,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests taking a backup of a cluster and restoring it into a new cluster. */
 class BackupClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SERVICE = "payments";
 
     /** Number of 7 KiB instances that make a backup several times larger than the gRPC and socket buffers of a call. */
-    private static final int MORE_THAN_A_CALL_HOLDS = 600;
+    private static final int LARGE_INSTANCES = 600;
 
     /** Concurrent registrations share log entries and fsyncs, which fills the registry faster. */
     private static final int WRITERS = 10;
@@ -74,7 +74,7 @@ class BackupClusterTest {
     private Path directory;
 
     private final Map<Long, Long> digests = new ConcurrentHashMap<>();
-    private @Nullable NodesInOneJvm running;
+    private @Nullable InProcessCluster running;
 
     @AfterEach
     void stop() throws Exception {
@@ -86,8 +86,8 @@ class BackupClusterTest {
     /** Takes half a minute, so it runs only with the long-form tests. */
     @LongForm
     @Test
-    void aClusterOfAnySizeGoesOnFromABackupThatAnyNodeGaveUnderLoad() throws Exception {
-        NodesInOneJvm old = keep(new NodesInOneJvm(3, directory.resolve("old"), SETTINGS));
+    void restoresABackupTakenUnderLoadIntoAClusterOfAnySize() throws Exception {
+        InProcessCluster old = closeAfterTest(new InProcessCluster(3, directory.resolve("old"), SETTINGS));
         awaitReady(old);
         Map<String, Long> leases = new HashMap<>();
         for (int i = 0; i < 5; i++) {
@@ -100,28 +100,31 @@ class BackupClusterTest {
 
         for (int size : List.of(1, 5)) {
             Path file = Objects.requireNonNull(backups.get(size == 1 ? "n1" : "n3"));
-            Backup backup = BackupFile.read(file);
+            BackupContents backup = BackupFile.read(file);
             Path home = directory.resolve("new-" + size);
-            NodesInOneJvm next = keep(new NodesInOneJvm(size, home, SETTINGS, "new-" + size, Optional.of(file)));
+            InProcessCluster next =
+                    closeAfterTest(new InProcessCluster(size, home, SETTINGS, "new-" + size, Optional.of(file)));
             awaitReady(next);
             String node = "n" + size;
             assertThat(next.status(node).getHeader().getRevision())
-                    .isEqualTo(backup.image().revision() + Restoration.BUMP)
+                    .isEqualTo(backup.image().revision() + BackupRestorer.COUNTER_BUMP)
                     .isGreaterThan(seen);
             assertThat(discovered(next, node)).isEqualTo(catalog(backup));
             assertThat(renewed(next, node, leases.values()))
                     .containsOnly(RenewalStatus.RENEWAL_STATUS_RENEWED)
                     .hasSize(5);
             assertThat(renewed(next, node, List.of(newest))).containsExactly(RenewalStatus.RENEWAL_STATUS_UNKNOWN);
-            assertThat(firstOfWatch(next, node, NodesInOneJvm.CLUSTER_ID, seen).hasResync())
+            assertThat(firstWatchResponse(next, node, InProcessCluster.CLUSTER_ID, seen)
+                            .hasResync())
                     .isTrue();
-            assertThat(firstOfWatch(next, node, "new-" + size, backup.image().revision())
+            assertThat(firstWatchResponse(
+                                    next, node, "new-" + size, backup.image().revision())
                             .hasResync())
                     .isTrue();
             RegisterResponse registered = register(next, node, "new");
-            assertThat(registered.getLeaseId()).isGreaterThan(Restoration.BUMP);
+            assertThat(registered.getLeaseId()).isGreaterThan(BackupRestorer.COUNTER_BUMP);
             assertThat(registered.getHeader().getRevision())
-                    .isEqualTo(backup.image().revision() + Restoration.BUMP + 1);
+                    .isEqualTo(backup.image().revision() + BackupRestorer.COUNTER_BUMP + 1);
             assertThat(next.faults()).isEmpty();
             next.stop(node); // the restored node must be able to restart from its own disk
             next.start(node);
@@ -131,7 +134,7 @@ class BackupClusterTest {
     }
 
     /** Takes a backup from each node under write load, and checks that each has the cluster's state digest at its log index. */
-    private Map<String, Path> backupsUnderLoad(NodesInOneJvm cluster) throws Exception {
+    private Map<String, Path> backupsUnderLoad(InProcessCluster cluster) throws Exception {
         AtomicBoolean loading = new AtomicBoolean(true);
         Thread load = new Thread(() -> {
             for (int i = 0; loading.get(); i++) {
@@ -140,59 +143,61 @@ class BackupClusterTest {
                 renewed(cluster, "n" + (1 + i % 3), List.of(lease));
             }
         });
-        Thread notes = new Thread(() -> {
+        Thread digestRecorder = new Thread(() -> {
             while (loading.get()) {
                 for (String id : cluster.ids()) {
-                    note(cluster.status(id));
+                    recordDigest(cluster.status(id));
                 }
             }
         });
         load.start();
-        notes.start();
+        digestRecorder.start();
         Map<String, Path> files = new HashMap<>();
         for (String id : cluster.ids()) {
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().atMost(TIMEOUT).untilAsserted(() -> {
                 Path file = backup(cluster, id);
                 files.put(id, file);
-                Backup backup = BackupFile.read(file);
+                BackupContents backup = BackupFile.read(file);
                 assertThat(digests)
                         .containsEntry(backup.image().logIndex(), backup.image().digest());
             });
         }
         loading.set(false);
         load.join();
-        notes.join();
+        digestRecorder.join();
         return files;
     }
 
-    private void note(StatusResponse status) {
+    private void recordDigest(StatusResponse status) {
         digests.put(status.getHeader().getLogIndex(), Long.parseUnsignedLong(status.getStateDigest(), 16));
     }
 
     @Test
-    void whatCannotBeRestoredIsRefusedInOneLineAndAnUnfinishedRestoreIsBegunAnew() throws Exception {
-        NodesInOneJvm old = keep(new NodesInOneJvm(1, directory.resolve("old"), SETTINGS));
+    void rejectsInvalidRestoresAndRepeatsAnInterruptedOne() throws Exception {
+        InProcessCluster old = closeAfterTest(new InProcessCluster(1, directory.resolve("old"), SETTINGS));
         awaitReady(old);
         register(old, "n1", "kept");
         Path file = backup(old, "n1");
-        NodesInOneJvm beside = new NodesInOneJvm(directory.resolve("beside"), "beside");
-        assertRefused(
+        InProcessCluster beside = new InProcessCluster(directory.resolve("beside"), "beside");
+        assertRejected(
                 beside,
                 file,
                 ExitCode.OLD_CLUSTER_RUNS,
                 "the cluster of the backup is still running: n1 of cluster test runs at 127.0.0.1:");
         assertThat(beside.config("n1").node().dataDir()).doesNotExist();
-        assertThat(Restore.of(beside.config("n1"), file, true, step -> {})).startsWith("restored 1 instances");
+        assertThat(BackupRestore.run(beside.config("n1"), file, true, step -> {}))
+                .startsWith("restored 1 instances");
         old.close();
 
-        assertRefused(old, file, ExitCode.BACKUP_REFUSED, "cluster.id: test is the cluster of the backup");
-        NodesInOneJvm next = keep(new NodesInOneJvm(1, directory.resolve("new"), SETTINGS, "new", Optional.of(file)));
+        assertRejected(old, file, ExitCode.BACKUP_REFUSED, "cluster.id: test is the cluster of the backup");
+        InProcessCluster next =
+                closeAfterTest(new InProcessCluster(1, directory.resolve("new"), SETTINGS, "new", Optional.of(file)));
         awaitReady(next);
         next.stop("n1");
-        assertRefused(next, file, ExitCode.DATA_DIRECTORY, "is not empty: it holds addresses.properties");
+        assertRejected(next, file, ExitCode.DATA_DIRECTORY, "is not empty: it holds addresses.properties");
         Path damaged = Files.write(directory.resolve("damaged"), flipped(Files.readAllBytes(file)));
-        assertRefused(next, damaged, ExitCode.BACKUP_REFUSED, "SHA-256 checksum mismatch");
-        assertRefused(next, directory.resolve("none"), ExitCode.BACKUP_REFUSED, "the backup cannot be read");
+        assertRejected(next, damaged, ExitCode.BACKUP_REFUSED, "SHA-256 checksum mismatch");
+        assertRejected(next, directory.resolve("none"), ExitCode.BACKUP_REFUSED, "the backup cannot be read");
 
         Path data = next.config("n1").node().dataDir();
         Files.createFile(data.resolve("restore.unfinished"));
@@ -205,24 +210,24 @@ class BackupClusterTest {
     }
 
     @Test
-    void twoThatNobodyReadsKeepAThirdAwayAndNothingElse() throws Exception {
-        NodesInOneJvm cluster = keep(new NodesInOneJvm(1, directory.resolve("one"), SETTINGS));
+    void twoUnreadBackupsBlockOnlyAThirdBackup() throws Exception {
+        InProcessCluster cluster = closeAfterTest(new InProcessCluster(1, directory.resolve("one"), SETTINGS));
         awaitReady(cluster);
         Concurrently.forEach(IntStream.range(0, WRITERS).boxed().toList(), writer -> {
-            for (int i = writer; i < MORE_THAN_A_CALL_HOLDS; i += WRITERS) {
-                cluster.registration("n1").register(fat("fat-" + i));
+            for (int i = writer; i < LARGE_INSTANCES; i += WRITERS) {
+                cluster.registration("n1").register(largeInstance("fat-" + i));
             }
         });
-        ClientCall<BackupRequest, BackupResponse> first = backupThatNobodyReads(cluster);
-        ClientCall<BackupRequest, BackupResponse> second = backupThatNobodyReads(cluster);
-        await().atMost(PATIENCE)
+        ClientCall<BackupRequest, BackupResponse> first = startUnreadBackup(cluster);
+        ClientCall<BackupRequest, BackupResponse> second = startUnreadBackup(cluster);
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThatThrownBy(() -> backup(cluster, "n1"))
                         .hasMessageContaining("too many backups are running on this node"));
         assertThat(register(cluster, "n1", "meanwhile").getLeaseId()).isPositive();
         assertThat(discovered(cluster, "n1")).containsKey("meanwhile");
 
         first.cancel("gone", null);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(catalog(BackupFile.read(backup(cluster, "n1"))))
                         .containsKey("meanwhile"));
@@ -231,7 +236,7 @@ class BackupClusterTest {
     }
 
     /** Starts a backup call that requests no messages, so the node blocks once the connection's buffers are full. */
-    private static ClientCall<BackupRequest, BackupResponse> backupThatNobodyReads(NodesInOneJvm cluster) {
+    private static ClientCall<BackupRequest, BackupResponse> startUnreadBackup(InProcessCluster cluster) {
         ClientCall<BackupRequest, BackupResponse> call =
                 cluster.channel("n1").newCall(AdminServiceGrpc.getBackupMethod(), CallOptions.DEFAULT);
         call.start(new ClientCall.Listener<>() {}, new Metadata());
@@ -240,7 +245,7 @@ class BackupClusterTest {
         return call;
     }
 
-    private static RegisterRequest fat(String id) {
+    private static RegisterRequest largeInstance(String id) {
         RegisterRequest.Builder request = RegisterRequest.newBuilder();
         InstanceSpec.Builder spec = request.getInstanceBuilder()
                 .setKey(io.serviceregistry.proto.v1.InstanceKey.newBuilder()
@@ -253,16 +258,16 @@ class BackupClusterTest {
         return request.build();
     }
 
-    private static void assertRefused(NodesInOneJvm cluster, Path file, ExitCode code, String message) {
+    private static void assertRejected(InProcessCluster cluster, Path file, ExitCode code, String message) {
         assertThatThrownBy(() -> restore(cluster, file))
                 .isInstanceOfSatisfying(
                         StartException.class,
-                        refused -> assertThat(refused.exitCode()).isEqualTo(code))
+                        failure -> assertThat(failure.exitCode()).isEqualTo(code))
                 .hasMessageContaining(message);
     }
 
-    private static void restore(NodesInOneJvm cluster, Path file) throws StartException {
-        Restore.of(cluster.config("n1"), file, false, step -> {});
+    private static void restore(InProcessCluster cluster, Path file) throws StartException {
+        BackupRestore.run(cluster.config("n1"), file, false, step -> {});
     }
 
     private static byte[] flipped(byte[] bytes) {
@@ -270,7 +275,7 @@ class BackupClusterTest {
         return bytes;
     }
 
-    private Path backup(NodesInOneJvm cluster, String id) throws IOException {
+    private Path backup(InProcessCluster cluster, String id) throws IOException {
         Path file = directory.resolve("backup-of-" + id);
         try (OutputStream out = Files.newOutputStream(file)) {
             var parts = AdminServiceGrpc.newBlockingStub(cluster.channel(id))
@@ -284,7 +289,7 @@ class BackupClusterTest {
         return file;
     }
 
-    private static RegisterResponse register(NodesInOneJvm cluster, String node, String id) {
+    private static RegisterResponse register(InProcessCluster cluster, String node, String id) {
         return cluster.registration(node)
                 .register(RegisterRequest.newBuilder()
                         .setInstance(InstanceSpec.newBuilder()
@@ -295,7 +300,7 @@ class BackupClusterTest {
                         .build());
     }
 
-    private static List<RenewalStatus> renewed(NodesInOneJvm cluster, String node, Iterable<Long> leases) {
+    private static List<RenewalStatus> renewed(InProcessCluster cluster, String node, Iterable<Long> leases) {
         return cluster
                 .registration(node)
                 .renew(RenewRequest.newBuilder().addAllLeaseIds(leases).build())
@@ -305,7 +310,7 @@ class BackupClusterTest {
                 .toList();
     }
 
-    private static Map<String, Long> discovered(NodesInOneJvm cluster, String node) {
+    private static Map<String, Long> discovered(InProcessCluster cluster, String node) {
         Map<String, Long> found = new HashMap<>();
         for (Instance instance : cluster.discovery(node)
                 .discover(DiscoverRequest.newBuilder().setService(SERVICE).build())
@@ -315,7 +320,7 @@ class BackupClusterTest {
         return found;
     }
 
-    private static Map<String, Long> catalog(Backup backup) {
+    private static Map<String, Long> catalog(BackupContents backup) {
         Map<String, Long> expected = new HashMap<>();
         new CatalogView(backup.image())
                 .instancesOf(InstanceKey.of("default", SERVICE, "any").service())
@@ -324,7 +329,8 @@ class BackupClusterTest {
         return expected;
     }
 
-    private static WatchResponse firstOfWatch(NodesInOneJvm cluster, String node, String clusterId, long revision) {
+    private static WatchResponse firstWatchResponse(
+            InProcessCluster cluster, String node, String clusterId, long revision) {
         Iterator<WatchResponse> watch = cluster.discovery(node)
                 .watch(WatchRequest.newBuilder()
                         .addServices(SERVICE)
@@ -335,13 +341,13 @@ class BackupClusterTest {
     }
 
     /** Registers the cluster to be closed after the test, even if the test fails. */
-    private NodesInOneJvm keep(NodesInOneJvm cluster) {
+    private InProcessCluster closeAfterTest(InProcessCluster cluster) {
         running = cluster;
         return cluster;
     }
 
-    private static void awaitReady(NodesInOneJvm cluster) {
-        await().atMost(PATIENCE)
+    private static void awaitReady(InProcessCluster cluster) {
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(cluster.ids())
                         .allMatch(id -> cluster.status(id).getReady()));
     }

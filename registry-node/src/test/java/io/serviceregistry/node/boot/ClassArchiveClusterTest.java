@@ -6,19 +6,19 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Detects a failing {@link Rehearsal}. No other test would, because nodes also start silently without a class archive. */
+/** Detects a failing {@link ClassLoadingRehearsal}. No other test would, because nodes also start silently without a class archive. */
 class ClassArchiveClusterTest {
     @Test
-    void aNodeTakesItsClassesFromTheArchive(@TempDir Path directory) throws Exception {
-        NodeCommand nodes = new NodeCommand(directory);
+    void aNodeLoadsItsClassesFromTheArchive(@TempDir Path directory) throws Exception {
+        NodeProcessRunner nodes = new NodeProcessRunner(directory);
         ProcessBuilder node = nodes.command(Main.class, "--version");
         node.command().add(1, "-verbose:class");
 
-        nodes.end(node.redirectOutput(nodes.output().toFile()).start());
+        nodes.awaitExit(node.redirectOutput(nodes.output().toFile()).start());
 
         assertThat(nodes.output())
                 .content()
                 .as("see target/dist/node-*.jsa.log")
-                .contains(Version.class.getName() + " source: shared objects file");
+                .contains(NodeVersion.class.getName() + " source: shared objects file");
     }
 }

@@ -21,10 +21,10 @@ class ConcurrentWritesClusterTest {
     private record Call(String method, String path, String body) {}
 
     private final ExecutorService callers = Executors.newFixedThreadPool(2);
-    private final NodesHttp http;
+    private final ClusterHttpClient http;
 
     ConcurrentWritesClusterTest(@Shared SharedCluster cluster) {
-        http = new NodesHttp(cluster.nodes());
+        http = new ClusterHttpClient(cluster.nodes());
     }
 
     @AfterEach
@@ -33,7 +33,7 @@ class ConcurrentWritesClusterTest {
     }
 
     @RepeatedTest(ROUNDS)
-    void bothOfTwoAddedChecksStay(RepetitionInfo round) throws Exception {
+    void keepsTwoConcurrentlyAddedChecks(RepetitionInfo round) throws Exception {
         String service = registeredInConsul("two-checks-" + round.getCurrentRepetition());
 
         assertThat(concurrently(addCheck(service, "first"), addCheck(service, "second")))

@@ -3,8 +3,8 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.config.Port;
-import io.serviceregistry.node.connection.PortLimits;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.net.limits.PortLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,12 +24,12 @@ class ConnectionAgeClusterTest {
     /** The grace period after the maximum connection age, truncated to milliseconds as in gRPC. */
     private static final Duration GRACE = Duration.ofMillis(AGE.toMillis() / 6);
 
-    private static LimitedNode node;
+    private static NodeWithLowLimits node;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         Duration never = Duration.ofMinutes(10);
-        node = new LimitedNode(
+        node = new NodeWithLowLimits(
                 directory,
                 new PortLimits(100, 100, 100, 100, 100, 1 << 20, never, never, never),
                 "  connection-age: " + AGE.toSeconds() + "s\n");
@@ -41,26 +41,26 @@ class ConnectionAgeClusterTest {
     }
 
     @Test
-    void anOldConnectionIsAskedToLeaveAndClosedAfterTheGrace() throws Exception {
+    void anOldConnectionGetsGoAwayAndIsClosedAfterTheGracePeriod() throws Exception {
         long dialledNanos = System.nanoTime();
-        List<Wire> old = new ArrayList<>();
-        for (Port port : List.of(Port.GRPC, Port.PEER, Port.RAFT)) {
-            Wire wire = node.dialAsMember(port).greet();
-            wire.begin(LimitedNode.path(port));
-            old.add(wire);
+        List<RawConnection> old = new ArrayList<>();
+        for (PortType port : List.of(PortType.GRPC, PortType.PEER, PortType.RAFT)) {
+            RawConnection connection = node.dialAsMember(port).handshake();
+            connection.openStream(NodeWithLowLimits.path(port));
+            old.add(connection);
         }
 
-        for (Wire wire : old) {
-            assertThat(wire.nextGoAway()).isZero();
+        for (RawConnection connection : old) {
+            assertThat(connection.nextGoAway()).isZero();
             assertThat(since(dialledNanos)).isGreaterThanOrEqualTo(AGE.minus(AGE.dividedBy(10)));
         }
-        for (Wire wire : old) {
-            assertThat(wire.nextGoAway())
+        for (RawConnection connection : old) {
+            assertThat(connection.nextGoAway())
                     .as("the second, which follows the answer to a ping")
                     .isZero();
         }
-        for (Wire wire : old) {
-            wire.awaitClose();
+        for (RawConnection connection : old) {
+            connection.awaitClose();
             assertThat(since(dialledNanos))
                     .isGreaterThanOrEqualTo(AGE.minus(AGE.dividedBy(10)).plus(GRACE));
         }
@@ -68,26 +68,26 @@ class ConnectionAgeClusterTest {
     }
 
     @Test
-    void aCallDoesNotKeepItsConnectionWhenTheCertificateHasEnded() throws Exception {
-        List<Wire> ending = new ArrayList<>();
-        for (Port port : List.of(Port.GRPC, Port.HTTP)) {
+    void closesAConnectionWithAnOpenCallWhenItsCertificateExpires() throws Exception {
+        List<RawConnection> expiring = new ArrayList<>();
+        for (PortType port : List.of(PortType.GRPC, PortType.HTTP)) {
             // Retries, because on a slow machine the certificate may expire before the call starts.
             await().pollDelay(Duration.ZERO)
-                    .atMost(LimitedNode.LONG)
+                    .atMost(NodeWithLowLimits.TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> {
-                        Wire wire = new Wire(node.dialWithCertificate(
+                        RawConnection connection = new RawConnection(node.dialWithCertificate(
                                         port, Instant.now().plusSeconds(3)))
-                                .greet();
-                        wire.begin(LimitedNode.path(port));
-                        ending.add(wire);
+                                .handshake();
+                        connection.openStream(NodeWithLowLimits.path(port));
+                        expiring.add(connection);
                     });
         }
 
-        for (Wire wire : ending) {
-            try (wire) {
-                assertThat(wire.nextGoAway()).isZero();
-                wire.awaitClose();
+        for (RawConnection connection : expiring) {
+            try (connection) {
+                assertThat(connection.nextGoAway()).isZero();
+                connection.awaitClose();
             }
         }
         node.assertServesOthers();

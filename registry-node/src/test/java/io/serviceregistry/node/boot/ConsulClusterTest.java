@@ -14,16 +14,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the Consul API next to the REST API on a real cluster. The Consul API is disabled on the third node. */
 class ConsulClusterTest {
     @Test
-    void aServiceLivesAcrossNodesAndNoPathOfRestIsTaken(@TempDir Path directory) throws Exception {
-        try (NodesInOneJvm nodes = new NodesInOneJvm(
-                3, directory, id -> NodesInOneJvm.QUICK_STOP + "consul: {enabled: " + !id.equals("n3") + '}')) {
-            NodesHttp http = new NodesHttp(nodes);
-            served(http, "PUT n1 /v1/agent/service/register {\"Name\":\"web\",\"Check\":{\"TTL\":\"1h\"}}");
-            served(http, "PUT n2 /v1/agent/check/pass/service:web");
-            assertThat(served(http, "GET n3 /v1/namespaces/default/services/web/instances"))
+    void servesAServiceAcrossNodesAndShadowsNoRestRoute(@TempDir Path directory) throws Exception {
+        try (InProcessCluster nodes = new InProcessCluster(
+                3, directory, id -> InProcessCluster.QUICK_STOP + "consul: {enabled: " + !id.equals("n3") + '}')) {
+            ClusterHttpClient http = new ClusterHttpClient(nodes);
+            sendOk(http, "PUT n1 /v1/agent/service/register {\"Name\":\"web\",\"Check\":{\"TTL\":\"1h\"}}");
+            sendOk(http, "PUT n2 /v1/agent/check/pass/service:web");
+            assertThat(sendOk(http, "GET n3 /v1/namespaces/default/services/web/instances"))
                     .contains("127.0.0.1/web");
-            assertThat(served(http, "GET n1 /v1/health/service/web?passing")).contains("service:web");
-            assertThat(served(http, "GET n1 /v1/status")).contains("n1");
+            assertThat(sendOk(http, "GET n1 /v1/health/service/web?passing")).contains("service:web");
+            assertThat(sendOk(http, "GET n1 /v1/status")).contains("n1");
             assertThat(http.status("GET", "n3", "/v1/status/leader", "")).isEqualTo(404);
 
             List<String> ofRest = nodes.routes("n3");
@@ -42,15 +42,15 @@ class ConsulClusterTest {
     }
 
     /** Sends a request, retries on server errors such as during an election, and asserts status 200. Returns the body. */
-    private static String served(NodesHttp http, String line) {
+    private static String sendOk(ClusterHttpClient http, String line) {
         String[] parts = line.split(" ", 4);
-        HttpResponse<String> answer = await().pollDelay(Duration.ZERO)
+        HttpResponse<String> response = await().pollDelay(Duration.ZERO)
                 .atMost(Duration.ofMinutes(2))
                 .ignoreExceptions()
                 .until(
                         () -> http.send(parts[0], parts[1], parts[2], parts.length == 4 ? parts[3] : ""),
                         each -> each.statusCode() < 500);
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-        return answer.body();
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
     }
 }

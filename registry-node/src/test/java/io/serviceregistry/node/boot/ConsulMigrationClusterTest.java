@@ -28,7 +28,7 @@ class ConsulMigrationClusterTest {
     @TempDir
     private static Path directory;
 
-    private static NodesInOneJvm nodes;
+    private static InProcessCluster nodes;
     private static HttpServer other;
 
     @BeforeAll
@@ -46,10 +46,10 @@ class ConsulMigrationClusterTest {
             exchange.close();
         });
         other.start();
-        nodes = new NodesInOneJvm(
+        nodes = new InProcessCluster(
                 1,
                 directory,
-                NodesInOneJvm.QUICK_STOP
+                InProcessCluster.QUICK_STOP
                         + """
                 auth: {trusted-proxies: [127.0.0.0/8]}
                 audit: {file: '%s'}
@@ -78,7 +78,7 @@ class ConsulMigrationClusterTest {
     }
 
     @Test
-    void aTrustedProxyNamesTheCallerOfGrpcToo() {
+    void aTrustedProxyForwardsTheClientAddressForGrpcToo() {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("x-forwarded-for", Metadata.ASCII_STRING_MARSHALLER), "192.0.2.3");
         RegisterRequest.Builder request = RegisterRequest.newBuilder();

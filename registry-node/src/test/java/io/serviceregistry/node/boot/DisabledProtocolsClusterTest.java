@@ -2,7 +2,7 @@ package io.serviceregistry.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.http.HttpServer;
+import io.serviceregistry.node.protocol.http.HttpServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -11,10 +11,10 @@ import org.junit.jupiter.api.io.TempDir;
 class DisabledProtocolsClusterTest {
     @Test
     void aNodeLoadsNoClassOfADisabledProtocol(@TempDir Path directory) throws Exception {
-        NodeCommand nodes = new NodeCommand(directory);
+        NodeProcessRunner nodes = new NodeProcessRunner(directory);
         Path loaded = directory.resolve("loaded");
         Path config = Files.writeString(
-                directory.resolve("node.yaml"), new NodesInOneJvm(directory.resolve("data"), "test").yaml("n1"));
+                directory.resolve("node.yaml"), new InProcessCluster(directory.resolve("data"), "test").yaml("n1"));
         ProcessBuilder command = nodes.command(Main.class, "--config", config.toString());
         command.command().add(1, "-Xlog:class+load:file=" + loaded + ":none");
 

@@ -41,8 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
  * serving, and a restart repairs it.
  */
 class DivergenceClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final long WRONG_BY = 1_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final long CORRUPTION = 1_000;
     private static final String SETTINGS = """
             agreement:
               interval-entries: 5
@@ -55,12 +55,12 @@ class DivergenceClusterTest {
     private Path directory;
 
     private final ExecutorService reader = Executors.newSingleThreadExecutor();
-    private NodesInOneJvm nodes;
+    private InProcessCluster nodes;
     private int registered;
 
     @BeforeEach
     void startCluster() throws Exception {
-        nodes = NodesInOneJvm.steady(directory, SETTINGS);
+        nodes = InProcessCluster.stableLeader(directory, SETTINGS);
         awaitReady(nodes.ids());
     }
 
@@ -71,43 +71,43 @@ class DivergenceClusterTest {
     }
 
     @Test
-    void aFollowerWhoseStateIsDamagedServesNobodyUntilItIsStartedAgain() throws Exception {
+    void aDivergedFollowerRejectsRequestsUntilRestarted() throws Exception {
         String leader = leader();
         String damaged = nodes.others(leader).get(0);
-        Future<Integer> wronglyServed = reader.submit(() -> answersAfterTheFirstRefusal(damaged));
+        Future<Integer> wronglyServed = reader.submit(() -> readsServedAfterFirstRejection(damaged));
 
-        nodes.damage(damaged, WRONG_BY);
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        nodes.corruptState(damaged, CORRUPTION);
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             register(leader); // writes must succeed before and after the divergence is detected
             assertThat(nodes.status(damaged).hasDivergence()).isTrue();
         });
 
-        assertServesNobody(damaged);
-        assertOthersGoOn(damaged);
+        assertRejectsAllRequests(damaged);
+        assertOthersServe(damaged);
         assertThat(wronglyServed.get(10, TimeUnit.SECONDS)).isZero();
         assertIsHealedByARestart(damaged);
     }
 
     @Test
-    void aLeaderWhoseStateIsDamagedHandsOverAndServesNobodyUntilItIsStartedAgain() throws Exception {
+    void aDivergedLeaderStepsDownAndRejectsRequestsUntilRestarted() throws Exception {
         String damaged = leader();
-        Future<Integer> wronglyServed = reader.submit(() -> answersAfterTheFirstRefusal(damaged));
+        Future<Integer> wronglyServed = reader.submit(() -> readsServedAfterFirstRejection(damaged));
 
-        nodes.damage(damaged, WRONG_BY);
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        nodes.corruptState(damaged, CORRUPTION);
+        await().atMost(TIMEOUT).untilAsserted(() -> {
             registerIfPossible(nodes.others(damaged).get(0));
             assertThat(nodes.status(damaged).hasDivergence()).isTrue();
         });
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(leader()).isNotEqualTo(damaged));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(leader()).isNotEqualTo(damaged));
 
-        assertServesNobody(damaged);
-        assertOthersGoOn(damaged);
+        assertRejectsAllRequests(damaged);
+        assertOthersServe(damaged);
         assertThat(nodes.status(damaged).getHeader().getRole()).isNotEqualTo(NodeRole.NODE_ROLE_LEADER);
         assertThat(wronglyServed.get(10, TimeUnit.SECONDS)).isZero();
         assertIsHealedByARestart(damaged);
     }
 
-    private void assertServesNobody(String damaged) {
+    private void assertRejectsAllRequests(String damaged) {
         StatusResponse status = nodes.status(damaged);
         assertThat(status.getReady()).isFalse();
         assertThat(status.getNotReadyReason())
@@ -123,7 +123,7 @@ class DivergenceClusterTest {
         assertDiverged(() -> register(damaged));
         assertDiverged(() -> nodes.registration(damaged)
                 .renew(RenewRequest.newBuilder().addLeaseIds(1).build()));
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(HealthGrpc.newBlockingStub(nodes.channel(damaged))
                                 .check(HealthCheckRequest.getDefaultInstance())
                                 .getStatus())
@@ -131,19 +131,19 @@ class DivergenceClusterTest {
     }
 
     /** Asserts that the healthy nodes acknowledge writes and return exactly the acknowledged values. */
-    private void assertOthersGoOn(String damaged) {
-        List<String> right = nodes.others(damaged);
+    private void assertOthersServe(String damaged) {
+        List<String> healthy = nodes.others(damaged);
         for (int i = 0; i < 20; i++) {
-            String asked = right.get(i % 2);
+            String contact = healthy.get(i % 2);
             String instance = "i-" + registered;
-            long leaseId = register(asked);
-            for (String node : right) {
+            long leaseId = register(contact);
+            for (String node : healthy) {
                 assertThat(read(node, instance, Consistency.CONSISTENCY_LINEARIZABLE))
                         .as("lease of %s at %s", instance, node)
                         .isEqualTo(leaseId);
             }
         }
-        assertThat(right).allSatisfy(node -> {
+        assertThat(healthy).allSatisfy(node -> {
             assertThat(nodes.status(node).getReady()).isTrue();
             assertThat(nodes.status(node).hasDivergence()).isFalse();
         });
@@ -153,32 +153,32 @@ class DivergenceClusterTest {
     private void assertIsHealedByARestart(String damaged) throws StartException {
         nodes.stop(damaged);
         String instance = "i-" + registered;
-        String right = nodes.others(damaged).get(0);
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> register(right) > 0);
+        String healthy = nodes.others(damaged).get(0);
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> register(healthy) > 0);
         nodes.start(damaged);
         awaitReady(nodes.ids());
         assertThat(read(damaged, instance, Consistency.CONSISTENCY_LINEARIZABLE))
-                .isEqualTo(read(right, instance, Consistency.CONSISTENCY_LINEARIZABLE));
+                .isEqualTo(read(healthy, instance, Consistency.CONSISTENCY_LINEARIZABLE));
         long restartedAt = nodes.status(damaged).getHeader().getLogIndex();
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            register(right);
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            register(healthy);
             assertThat(nodes.status(damaged).getAgreedIndex()).isGreaterThan(restartedAt);
         });
     }
 
     /** Reads locally from the node in a loop, and returns the number of reads that it served after it first rejected one as diverged. */
-    private int answersAfterTheFirstRefusal(String damaged) {
-        AtomicInteger refused = new AtomicInteger();
-        int answeredAfter = 0;
-        while (refused.get() < 200) {
+    private int readsServedAfterFirstRejection(String damaged) {
+        AtomicInteger rejected = new AtomicInteger();
+        int servedAfter = 0;
+        while (rejected.get() < 200) {
             try {
                 nodes.discovery(damaged).getInstance(request("i-0", Consistency.CONSISTENCY_LOCAL));
-                answeredAfter += refused.get() > 0 ? 1 : 0;
+                servedAfter += rejected.get() > 0 ? 1 : 0;
             } catch (StatusRuntimeException e) {
-                refused.addAndGet(reason(e).equals("STATE_DIVERGED") ? 1 : 0);
+                rejected.addAndGet(reason(e).equals("STATE_DIVERGED") ? 1 : 0);
             }
         }
-        return answeredAfter;
+        return servedAfter;
     }
 
     private long register(String node) {
@@ -224,7 +224,7 @@ class DivergenceClusterTest {
     }
 
     private String leader() {
-        return await().atMost(PATIENCE)
+        return await().atMost(TIMEOUT)
                 .until(
                         () -> nodes.ids().stream()
                                 .filter(id -> nodes.status(id).getHeader().getRole() == NodeRole.NODE_ROLE_LEADER)
@@ -234,7 +234,7 @@ class DivergenceClusterTest {
     }
 
     private void awaitReady(List<String> ids) {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(ids)
                         .allSatisfy(id ->

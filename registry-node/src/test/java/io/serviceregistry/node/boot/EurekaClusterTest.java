@@ -3,8 +3,8 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.eureka.EurekaClient;
-import io.serviceregistry.node.eureka.PlayedEureka;
+import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
+import io.serviceregistry.node.sync.eureka.FakeEurekaServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,50 +17,53 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes that serve the Eureka API on dedicated ports and synchronize with a fake Eureka server. */
 class EurekaClusterTest {
-    private static final String LASTING = "'leaseInfo': {'durationInSecs': 3600}";
+    private static final String LONG_LEASE = "'leaseInfo': {'durationInSecs': 3600}";
 
     private final List<Integer> ports = FreePorts.find(3);
 
     @Test
     void clientsAndAPeerAreServedThroughTheLossOfTheLeader(@TempDir Path directory) throws Exception {
-        try (PlayedEureka eureka = new PlayedEureka()) {
-            eureka.has("STOCK/there", "");
-            try (NodesInOneJvm nodes = new NodesInOneJvm(
+        try (FakeEurekaServer eureka = new FakeEurekaServer()) {
+            eureka.addLiveInstance("STOCK/there", "");
+            try (InProcessCluster nodes = new InProcessCluster(
                     3,
                     directory,
-                    id -> NodesInOneJvm.QUICK_STOP
+                    id -> InProcessCluster.QUICK_STOP
                             + "eureka: {enabled: true, namespace: shop, port: %s, peers: '%s'}"
                                     .formatted(port(id), eureka.url()))) {
-                soon(() -> at("n1").register("ORDERS/a", LASTING));
+                eventually(() -> at("n1").register("ORDERS/a", LONG_LEASE));
                 for (String id : nodes.ids()) {
                     assertThat(at(id).status("PUT", "/apps/ORDERS/a")).isIn(200, 503);
-                    soon(() -> assertThat(at(id).get("/apps").all("instanceId")).containsExactly("a", "there"));
+                    eventually(() -> assertThat(at(id).get("/apps").findValues("instanceId"))
+                            .containsExactly("a", "there"));
                 }
-                soon(() -> assertThat(concurrentHeartbeats(at("n1"), "/apps/ORDERS/a"))
+                eventually(() -> assertThat(concurrentHeartbeats(at("n1"), "/apps/ORDERS/a"))
                         .containsOnly(200));
-                soon(() -> assertThat(eureka.instances).containsOnlyKeys("a", "there"));
-                soon(() -> new NodesHttp(nodes).ok("GET", "n2", "/v1/namespaces/shop/services/orders/instances/a", ""));
-                assertThat(new EurekaClient(nodes.http("n1")).status("GET", "/eureka/apps"))
+                eventually(() -> assertThat(eureka.instances).containsOnlyKeys("a", "there"));
+                eventually(() -> new ClusterHttpClient(nodes)
+                        .ok("GET", "n2", "/v1/namespaces/shop/services/orders/instances/a", ""));
+                assertThat(new EurekaTestClient(nodes.http("n1")).status("GET", "/eureka/apps"))
                         .isEqualTo(404);
                 assertThat(at("n1").with("origin", "http://other.example").status("DELETE", "/apps/ORDERS/a"))
                         .isEqualTo(403);
 
-                eureka.away = true;
-                soon(() ->
+                eureka.unavailable = true;
+                eventually(() ->
                         assertThat(at("n2").status("DELETE", "/apps/ORDERS/a")).isEqualTo(404));
                 AtomicReference<String> leader = new AtomicReference<>("");
-                soon(() -> assertThat(leader.updateAndGet(
+                eventually(() -> assertThat(leader.updateAndGet(
                                 former -> nodes.status("n1").getHeader().getLeaderId()))
                         .isNotEmpty());
                 String lost = String.valueOf(leader.get());
                 nodes.stop(lost);
-                eureka.away = false;
+                eureka.unavailable = false;
 
-                soon(() -> at(nodes.others(lost).get(0)).register("ORDERS/b", LASTING));
-                soon(() -> assertThat(eureka.instances).containsOnlyKeys("b", "there"));
+                eventually(() -> at(nodes.others(lost).get(0)).register("ORDERS/b", LONG_LEASE));
+                eventually(() -> assertThat(eureka.instances).containsOnlyKeys("b", "there"));
                 for (String id : nodes.others(lost)) {
-                    soon(() -> assertThat(at(id).get("/apps/delta").hash()).isEqualTo("UP_2_"));
-                    soon(() -> assertThat(at(id).get("/apps/delta").all("actionType"))
+                    eventually(
+                            () -> assertThat(at(id).get("/apps/delta").hash()).isEqualTo("UP_2_"));
+                    eventually(() -> assertThat(at(id).get("/apps/delta").findValues("actionType"))
                             .contains("DELETED"));
                 }
             }
@@ -68,7 +71,7 @@ class EurekaClusterTest {
     }
 
     /** Sends eight heartbeats at once, so that all but the first wait for a batch. Returns their status codes. */
-    private static List<Integer> concurrentHeartbeats(EurekaClient client, String path) {
+    private static List<Integer> concurrentHeartbeats(EurekaTestClient client, String path) {
         List<CompletableFuture<Integer>> statuses = Stream.generate(() -> CompletableFuture.supplyAsync(
                         () -> client.status("PUT", path), task -> new Thread(task).start()))
                 .limit(8)
@@ -80,11 +83,11 @@ class EurekaClusterTest {
         return ports.get(Integer.parseInt(id.substring(1)) - 1);
     }
 
-    private EurekaClient at(String id) {
-        return new EurekaClient("http://127.0.0.1:" + port(id) + "/eureka");
+    private EurekaTestClient at(String id) {
+        return new EurekaTestClient("http://127.0.0.1:" + port(id) + "/eureka");
     }
 
-    private static void soon(ThrowingRunnable assertion) {
+    private static void eventually(ThrowingRunnable assertion) {
         await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(90)).untilAsserted(assertion);
     }
 }

@@ -3,7 +3,7 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.http.StandardEventSource;
+import io.serviceregistry.node.protocol.http.StandardEventSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -11,24 +11,24 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a watch through a browser's {@code EventSource} resumes after a graceful restart of its node. */
+/** Tests that a watch through a browser's {@code SseReconnectPolicy} resumes after a graceful restart of its node. */
 class EventSourceClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String WATCH = "/v1/watch?filter=all&services=";
 
     @TempDir
     private static Path directory;
 
-    private static NodesInOneJvm nodes;
-    private static NodesHttp http;
+    private static InProcessCluster nodes;
+    private static ClusterHttpClient http;
 
     @BeforeAll
     static void startCluster() throws Exception {
-        nodes = NodesInOneJvm.steady(directory, """
+        nodes = InProcessCluster.stableLeader(directory, """
                 stop:
                   leadership: 500ms
                 """);
-        http = new NodesHttp(nodes);
+        http = new ClusterHttpClient(nodes);
         awaitReady();
     }
 
@@ -38,7 +38,7 @@ class EventSourceClusterTest {
     }
 
     @Test
-    void aWatchGoesOnWhenItsNodeIsBack() throws Exception {
+    void aWatchResumesAfterItsNodeRestarts() throws Exception {
         register("n2", "waits", "w1");
         try (StandardEventSource page = new StandardEventSource(nodes.http("n1") + WATCH + "waits")) {
             page.next("synced");
@@ -54,16 +54,16 @@ class EventSourceClusterTest {
     }
 
     @Test
-    void aWatchGoesOnAtAnotherNodeWhereABalancerKnowsOne() throws Exception {
+    void aWatchFailsOverToAnotherNodeBehindALoadBalancer() throws Exception {
         register("n2", "moves", "m1");
-        try (ReadyNodes balancer = new ReadyNodes(nodes);
+        try (FakeLoadBalancer balancer = new FakeLoadBalancer(nodes);
                 StandardEventSource page = new StandardEventSource(balancer.url() + WATCH + "moves")) {
             page.next("synced");
-            String former = balancer.last();
+            String former = balancer.lastNode();
             nodes.stop(former);
             register(nodes.others(former).get(0), "moves", "m2");
             assertThat(page.next("changes").data()).contains("\"instance_id\":\"m2\"");
-            assertThat(balancer.last()).isNotEqualTo(former);
+            assertThat(balancer.lastNode()).isNotEqualTo(former);
             assertThat(page.failure()).isEmpty();
             nodes.start(former);
         }
@@ -77,7 +77,7 @@ class EventSourceClusterTest {
     }
 
     private static void awaitReady() {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() ->
                         assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getReady()));

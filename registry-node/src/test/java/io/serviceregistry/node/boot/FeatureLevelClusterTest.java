@@ -27,29 +27,30 @@ import org.junit.jupiter.api.io.TempDir;
 class FeatureLevelClusterTest {
     private static final int OLD = FeatureLevel.NEWEST;
     private static final int NEW = OLD + 1;
-    private static final String REFUSAL = "feature level " + NEW + ", and this version supports levels up to " + OLD;
+    private static final String REJECTION = "feature level " + NEW + ", and this version supports levels up to " + OLD;
 
     /** Longer than the interval at which the leader polls all voters for their supported feature levels. */
-    private static final Duration WHILE = Duration.ofSeconds(4);
+    private static final Duration OBSERVATION = Duration.ofSeconds(4);
 
     @TempDir
     private Path directory;
 
-    private final Map<String, Integer> understands = new ConcurrentHashMap<>(Map.of("n1", NEW, "n2", NEW, "n3", OLD));
-    private NodesInOneJvm nodes;
+    private final Map<String, Integer> supportedLevels =
+            new ConcurrentHashMap<>(Map.of("n1", NEW, "n2", NEW, "n3", OLD));
+    private InProcessCluster nodes;
 
     @BeforeEach
     void startCluster() throws Exception {
-        nodes = new NodesInOneJvm(3, directory, """
+        nodes = new InProcessCluster(3, directory, """
                 stop:
                   drain: 100ms
                   leadership: 500ms
                 agreement:
                   interval-entries: 1
-                """, id -> new NodeParts() {
+                """, id -> new NodeTestHooks() {
             @Override
             public int supportedLevel() {
-                return understands.getOrDefault(id, OLD);
+                return supportedLevels.getOrDefault(id, OLD);
             }
         });
     }
@@ -60,58 +61,59 @@ class FeatureLevelClusterTest {
     }
 
     @Test
-    void theLevelRisesWhenTheLastNodeIsNewAndThenOldNodesAreKeptOut() throws Exception {
-        soon(() -> assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getReady()));
-        soon(() -> assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getFeatureLevel() == OLD));
-        await().during(WHILE)
-                .atMost(WHILE.multipliedBy(3))
+    void raisesTheLevelAfterTheLastUpgradeAndThenRejectsOldNodes() throws Exception {
+        eventually(() -> assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getReady()));
+        eventually(() -> assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getFeatureLevel() == OLD));
+        await().during(OBSERVATION)
+                .atMost(OBSERVATION.multipliedBy(3))
                 .untilAsserted(() ->
                         assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getFeatureLevel() == OLD));
-        soon(() -> assertThat(nodes.status("n3").getAgreedIndex()).isPositive());
+        eventually(() -> assertThat(nodes.status("n3").getAgreedIndex()).isPositive());
         assertThat(nodes.status("n3").hasDivergence()).isFalse();
 
         nodes.stop("n3");
-        await().during(WHILE)
-                .atMost(WHILE.multipliedBy(3))
+        await().during(OBSERVATION)
+                .atMost(OBSERVATION.multipliedBy(3))
                 .untilAsserted(
                         () -> assertThat(nodes.status("n1").getFeatureLevel()).isEqualTo(OLD));
-        understands.put("n3", NEW);
+        supportedLevels.put("n3", NEW);
         nodes.start("n3");
-        soon(() -> assertThat(nodes.ids())
+        eventually(() -> assertThat(nodes.ids())
                 .allMatch(id -> nodes.status(id).getFeatureLevel() == NEW
                         && nodes.status(id).getSupportedFeatureLevel() == NEW));
 
-        nodes.startGuest("n4");
-        soon(() -> assertThatThrownBy(() -> nodes.admin(leader()).addMember(nodes.asMember("n4")))
+        nodes.startNewNode("n4");
+        eventually(() -> assertThatThrownBy(() -> nodes.admin(leader()).addMember(nodes.addMemberRequest("n4")))
                 .isInstanceOf(StatusRuntimeException.class)
                 .hasMessageContaining(
                         "n4 understands feature levels up to " + OLD + ", and the cluster is at level " + NEW));
 
         nodes.stop("n3");
-        understands.put("n3", OLD);
-        nodes.startAside("n3");
-        soon(() -> assertThat(nodes.faults()).contains("the cluster is at " + REFUSAL + ": it needs a newer version"));
+        supportedLevels.put("n3", OLD);
+        nodes.startAsync("n3");
+        eventually(() ->
+                assertThat(nodes.faults()).contains("the cluster is at " + REJECTION + ": it needs a newer version"));
     }
 
     @Test
-    void theProcessOfAnOldNodeEndsWithTheExitCodeOfThat() throws Exception {
-        understands.put("n3", NEW);
+    void anOldNodeExitsWithTheNewerLevelCode() throws Exception {
+        supportedLevels.put("n3", NEW);
         nodes.stop("n3");
         nodes.start("n3");
-        soon(() -> assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getFeatureLevel() == NEW));
+        eventually(() -> assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getFeatureLevel() == NEW));
         nodes.stop("n3");
         Path config = Files.writeString(directory.resolve("old-n3.yaml"), nodes.yaml("n3"));
-        NodeCommand.Ended ended = new NodeCommand(directory).run("--config", config.toString());
-        assertThat(ended.exitCode()).isEqualTo(ExitCode.NEWER_LEVEL.number()).isEqualTo(76);
-        assertThat(String.join(" ", ended.errorLines()) + Files.readString(new NodeCommand(directory).output()))
-                .contains(REFUSAL);
+        NodeProcessRunner.ExitResult result = new NodeProcessRunner(directory).run("--config", config.toString());
+        assertThat(result.exitCode()).isEqualTo(ExitCode.NEWER_LEVEL.number()).isEqualTo(76);
+        assertThat(String.join(" ", result.errorLines()) + Files.readString(new NodeProcessRunner(directory).output()))
+                .contains(REJECTION);
     }
 
     private String leader() {
         return nodes.status("n1").getHeader().getLeaderId();
     }
 
-    private static void soon(ThrowingRunnable assertion) {
+    private static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(assertion);
     }
 }

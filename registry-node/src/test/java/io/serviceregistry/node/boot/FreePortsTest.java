@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class FreePortsTest {
     @Test
-    void noneIsGivenTwiceAndAllCanBeHad() throws IOException {
+    void returnsDistinctPortsThatCanBeBound() throws IOException {
         List<Integer> ports = FreePorts.find(20);
         ports.addAll(FreePorts.find(20));
         assertThat(ports).doesNotHaveDuplicates();
@@ -25,24 +25,24 @@ class FreePortsTest {
 
     /** The first port of each block must stay bound, so that other processes allocate from other blocks. */
     @Test
-    void noTwoProcessesAreGivenTheSame() {
+    void reservesTheBlockOfEveryReturnedPort() {
         List<Integer> ports = FreePorts.find(100);
         assertThat(ports)
-                .allSatisfy(port -> assertThatThrownBy(
-                                () -> new ServerSocket(FreePorts.holderOf(port), 1, InetAddress.getByName("127.0.0.1")))
+                .allSatisfy(port -> assertThatThrownBy(() ->
+                                new ServerSocket(FreePorts.blockStart(port), 1, InetAddress.getByName("127.0.0.1")))
                         .isInstanceOf(BindException.class))
-                .noneMatch(port -> port == FreePorts.holderOf(port));
+                .noneMatch(port -> port == FreePorts.blockStart(port));
     }
 
     /** The test kit cannot depend on the node, so it has its own allocator that must reserve the same blocks. */
     @Test
     void theTestKitAllocatesFromOtherBlocks() {
-        List<Integer> ofKit = io.serviceregistry.testkit.FreePorts.find(100);
+        List<Integer> ofKit = io.serviceregistry.testkit.PortAllocator.find(100);
         List<Integer> blocksOfNode =
-                FreePorts.find(100).stream().map(FreePorts::holderOf).toList();
+                FreePorts.find(100).stream().map(FreePorts::blockStart).toList();
 
         assertThat(ofKit).doesNotHaveDuplicates().allSatisfy(port -> {
-            int block = FreePorts.holderOf(port);
+            int block = FreePorts.blockStart(port);
             assertThat(block).isNotEqualTo(port).isNotIn(blocksOfNode);
             assertThatThrownBy(() -> new ServerSocket(block, 1, InetAddress.getByName("127.0.0.1")))
                     .isInstanceOf(BindException.class);
@@ -50,7 +50,7 @@ class FreePortsTest {
     }
 
     @Test
-    void theyAreNotOfThoseThatTheKernelGivesToWhoeverAsksForAny() throws IOException {
+    void avoidsTheEphemeralPortRange() throws IOException {
         try (ServerSocket any = new ServerSocket(0)) {
             assertThat(FreePorts.find(100))
                     .as("the kernel gives %s", any.getLocalPort())

@@ -14,10 +14,10 @@ import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import io.serviceregistry.node.config.Port;
-import io.serviceregistry.node.config.TlsMode;
-import io.serviceregistry.node.testkit.Authority;
-import io.serviceregistry.node.testkit.NodeFiles;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.testkit.NodeTlsFiles;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -34,17 +34,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node configured as in Kubernetes: its CA comes from cert-manager, and its JWT keys come from the API server. */
 class JwtAndCaClusterTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @Test
     void acceptsServiceAccountTokensAndReportsTheExpiryOfItsCa(@TempDir Path directory) throws Exception {
         Instant caExpiry = Instant.now().plus(Duration.ofDays(2)).truncatedTo(ChronoUnit.SECONDS);
-        NodeFiles files = NodeFiles.issued(directory, Authority.expiringAt(caExpiry), "test", "n1");
-        Authority kubernetes = new Authority();
+        NodeTlsFiles files =
+                NodeTlsFiles.issued(directory, TestCertificateAuthority.expiringAt(caExpiry), "test", "n1");
+        TestCertificateAuthority kubernetes = new TestCertificateAuthority();
         ECKey key = new ECKeyGenerator(Curve.P_256).keyID("k").generate();
         HttpsServer apiServer = apiServer(kubernetes, key);
-        String settings = NodesInOneJvm.QUICK_STOP
-                + files.section(TlsMode.ACCEPT)
+        String settings = InProcessCluster.QUICK_STOP
+                + files.section(NodeTlsMode.ACCEPT)
                 + """
                 auth:
                   jwt-issuer: kubernetes
@@ -64,13 +65,13 @@ class JwtAndCaClusterTest {
                  "kubernetes.io": {"serviceaccount": {"name": "payments"}}}"""));
         jwt.sign(new ECDSASigner(key));
 
-        try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory.resolve("data"), settings)) {
+        try (InProcessCluster nodes = new InProcessCluster(1, directory.resolve("data"), settings)) {
             HttpClient http = HttpClient.newHttpClient();
             HttpRequest whoAmI = HttpRequest.newBuilder(
-                            URI.create("http://127.0.0.1:" + nodes.port("n1", Port.HTTP) + "/v1/whoami"))
+                            URI.create("http://127.0.0.1:" + nodes.port("n1", PortType.HTTP) + "/v1/whoami"))
                     .header("authorization", "Bearer " + jwt.serialize())
                     .build();
-            await().atMost(LONG)
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(
                                     http.send(whoAmI, BodyHandlers.ofString()).body())
                             .contains("jwt:payments"));
@@ -81,9 +82,15 @@ class JwtAndCaClusterTest {
         }
     }
 
-    private static HttpsServer apiServer(Authority authority, ECKey key) throws Exception {
+    private static HttpsServer apiServer(TestCertificateAuthority authority, ECKey key) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(authority.issue(Authority.request()).toKeyManagerFactory().getKeyManagers(), null, null);
+        context.init(
+                authority
+                        .issue(TestCertificateAuthority.request())
+                        .toKeyManagerFactory()
+                        .getKeyManagers(),
+                null,
+                null);
         HttpsServer server = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(context));
         server.createContext("/openid/v1/jwks", exchange -> {

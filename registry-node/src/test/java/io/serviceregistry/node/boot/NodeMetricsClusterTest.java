@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.metrics.MetricSamples;
 import io.serviceregistry.node.metrics.Promtool;
-import io.serviceregistry.node.metrics.Samples;
-import io.serviceregistry.node.replication.Lane;
+import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.Endpoint;
 import io.serviceregistry.proto.v1.InstanceKey;
@@ -26,15 +26,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the metrics that a real node exposes. */
 class NodeMetricsClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path directory;
 
     @Test
-    void aNodeThatServesSaysWhatItIs() throws Exception {
-        try (MeasuredNode node = MeasuredNode.alone(directory)) {
-            Samples before = node.scrape();
+    void aReadyNodeReportsItsStateAndActivity() throws Exception {
+        try (ScrapedNode node = ScrapedNode.singleNode(directory)) {
+            MetricSamples before = node.scrape();
             assertThat(before.sum("registry_node_ready")).isEqualTo(1);
             assertThat(before.sum("registry_raft_leader_known")).isEqualTo(1);
             assertThat(before.sum("registry_raft_role", "role", "leader")).isEqualTo(1);
@@ -50,8 +50,8 @@ class NodeMetricsClusterTest {
             assertThat(node.get("/v1/namespaces/default/services/payments/instances", "")
                             .statusCode())
                     .isEqualTo(200);
-            await().atMost(PATIENCE).untilAsserted(() -> {
-                Samples after = node.scrape();
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                MetricSamples after = node.scrape();
                 assertThat(after.sum("registry_instances")).isEqualTo(1);
                 assertThat(after.sum("registry_leases")).isEqualTo(1);
                 assertThat(after.sum("registry_services")).isEqualTo(1);
@@ -62,7 +62,7 @@ class NodeMetricsClusterTest {
                         .isGreaterThan(before.sum("registry_state_time_seconds"));
                 assertThat(after.sum("registry_raft_apply_lag")).isZero();
                 assertThat(after.sum("registry_agreement_diverged")).isZero();
-                whatWasDoneIsCounted(before, after);
+                assertActivityIsCounted(before, after);
             });
             assertThat(node.scrape().labelValues())
                     .as("nothing out of the catalog")
@@ -70,7 +70,7 @@ class NodeMetricsClusterTest {
         }
     }
 
-    private static void whatWasDoneIsCounted(Samples before, Samples after) {
+    private static void assertActivityIsCounted(MetricSamples before, MetricSamples after) {
         assertThat(after.sum("registry_changes_total", "reason", "registered")).isEqualTo(1);
         assertThat(after.sum("registry_changes_total", "reason", "lapsed")).isZero();
         assertThat(after.sum("registry_renewals_total")).isEqualTo(1);
@@ -78,7 +78,7 @@ class NodeMetricsClusterTest {
         for (String each : List.of("registry_entries_proposed_total", "registry_commands_proposed_total")) {
             assertThat(after.sum(each)).as(each).isGreaterThan(before.sum(each));
         }
-        for (Lane lane : Lane.values()) {
+        for (WritePriority lane : WritePriority.values()) {
             String name = lane.name().toLowerCase(Locale.ROOT);
             assertThat(after.sum("registry_lane_shed_total", "lane", name)).isZero();
         }
@@ -102,33 +102,33 @@ class NodeMetricsClusterTest {
                 .isZero();
     }
 
-    private static double requests(Samples samples, String door, String operation, String outcome) {
-        return samples.sum("registry_requests_total", "door", door, "operation", operation, "outcome", outcome);
+    private static double requests(MetricSamples samples, String protocol, String operation, String outcome) {
+        return samples.sum("registry_requests_total", "door", protocol, "operation", operation, "outcome", outcome);
     }
 
-    private static void watch(MeasuredNode node) {
+    private static void watch(ScrapedNode node) {
         DiscoveryServiceGrpc.newStub(node.channel())
                 .watch(WatchRequest.newBuilder().addServices("payments").build(), new StreamObserver<>() {
                     @Override
                     public void onNext(WatchResponse response) {}
 
                     @Override
-                    public void onError(Throwable ended) {}
+                    public void onError(Throwable failure) {}
 
                     @Override
                     public void onCompleted() {}
                 });
     }
 
-    private static void renew(MeasuredNode node, long lease) {
+    private static void renew(ScrapedNode node, long lease) {
         var unused = RegistrationServiceGrpc.newBlockingStub(node.channel())
                 .renew(RenewRequest.newBuilder().addLeaseIds(lease).build());
     }
 
     @Test
-    void aNodeWithoutOthersSaysThatItIsNotReady() throws Exception {
-        try (MeasuredNode node = MeasuredNode.withoutQuorum(directory)) {
-            Samples samples = node.scrape();
+    void aNodeWithoutAQuorumReportsNotReady() throws Exception {
+        try (ScrapedNode node = ScrapedNode.withoutQuorum(directory)) {
+            MetricSamples samples = node.scrape();
             assertThat(samples.sum("registry_node_ready")).isZero();
             assertThat(samples.sum("registry_raft_leader_known")).isZero();
             assertThat(samples.sum("registry_raft_role", "role", "leader")).isZero();
@@ -136,8 +136,8 @@ class NodeMetricsClusterTest {
     }
 
     @Test
-    void theFormatIsTheOneThatIsAskedFor() throws Exception {
-        try (MeasuredNode node = MeasuredNode.alone(directory)) {
+    void servesTheRequestedFormat() throws Exception {
+        try (ScrapedNode node = ScrapedNode.singleNode(directory)) {
             var text = node.get("/metrics", "");
             assertThat(text.headers().firstValue("content-type")).contains("text/plain; version=0.0.4; charset=utf-8");
             assertThat(text.body())
@@ -147,20 +147,20 @@ class NodeMetricsClusterTest {
             assertThat(open.headers().firstValue("content-type"))
                     .contains("application/openmetrics-text; version=1.0.0; charset=utf-8");
             assertThat(open.body()).endsWith("# EOF\n");
-            assertThat(Samples.parse(open.body()).names()).contains("registry_raft_term");
+            assertThat(MetricSamples.parse(open.body()).names()).contains("registry_raft_term");
 
             assertThat(node.get("/prometheus/sd", "").body()).isEqualTo("[]");
             register(node, "p1");
             Promtool.requireInstalled();
-            assertThat(Promtool.faults(text.body(), "check", "metrics")).isEmpty();
-            await().atMost(PATIENCE)
+            assertThat(Promtool.problems(text.body(), "check", "metrics")).isEmpty();
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(discovered(node))
                             .contains("\"__address__\": \"127.0.0.1:8001\"", "__meta_registry_service"));
         }
     }
 
     /** Returns the targets that Prometheus' own HTTP service discovery finds on the node. */
-    private String discovered(MeasuredNode node) throws Exception {
+    private String discovered(ScrapedNode node) throws Exception {
         Path configuration = directory.resolve("prometheus.yml");
         Files.writeString(configuration, """
                 scrape_configs:
@@ -172,7 +172,7 @@ class NodeMetricsClusterTest {
         return Promtool.run("", "check", "service-discovery", "--timeout=1s", configuration.toString(), "registered");
     }
 
-    private static long register(MeasuredNode node, String id) {
+    private static long register(ScrapedNode node, String id) {
         return RegistrationServiceGrpc.newBlockingStub(node.channel())
                 .register(RegisterRequest.newBuilder()
                         .setInstance(InstanceSpec.newBuilder()

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.config.Port;
-import io.serviceregistry.node.config.TlsMode;
-import io.serviceregistry.node.testkit.Authority;
-import io.serviceregistry.node.testkit.NodeFiles;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.testkit.NodeTlsFiles;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,21 +29,22 @@ class NodeProcessClusterTest {
     @TempDir
     private static Path directory;
 
-    private static NodesInOneJvm plan;
-    private static NodeCommand command;
-    private static Visitor member;
+    private static InProcessCluster plan;
+    private static NodeProcessRunner command;
+    private static TlsTestClient member;
     private static Process node;
 
     @BeforeAll
     static void start() throws Exception {
-        Authority authority = new Authority();
-        member = new Visitor(authority.node("test", "n2"), authority);
-        plan = new NodesInOneJvm(directory.resolve("data"), "test");
+        TestCertificateAuthority authority = new TestCertificateAuthority();
+        member = new TlsTestClient(authority.node("test", "n2"), authority);
+        plan = new InProcessCluster(directory.resolve("data"), "test");
         Path config = Files.writeString(
                 directory.resolve("node.yaml"),
                 plan.yaml("n1")
-                        + NodeFiles.issued(directory, authority, "test", "n1").section(TlsMode.ACCEPT));
-        command = new NodeCommand(directory);
+                        + NodeTlsFiles.issued(directory, authority, "test", "n1")
+                                .section(NodeTlsMode.ACCEPT));
+        command = new NodeProcessRunner(directory);
         ProcessBuilder script = new ProcessBuilder("bin/registry-node", "--config", config.toString());
         script.environment().put("JAVA_HOME", System.getProperty("java.home"));
         script.environment().put("JDK_JAVA_OPTIONS", "-Xmx256m -XX:TieredStopAtLevel=1");
@@ -60,21 +61,21 @@ class NodeProcessClusterTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSecondHandshakeEndsTheConnection(Port port) throws Exception {
+    void tlsRenegotiationClosesTheConnection(PortType port) throws Exception {
         SSLSocket socket = member.dial(plan.port("n1", port), "TLSv1.2");
-        try (Wire wire = new Wire(socket).greet()) {
+        try (RawConnection connection = new RawConnection(socket).handshake()) {
             assertThatThrownBy(() -> {
                         socket.startHandshake();
-                        wire.next(Wire.PING);
+                        connection.next(RawConnection.PING);
                     })
                     .hasMessageContaining("handshake_failure");
         }
-        assertThat(member.getsIn(plan.port("n1", port), "TLSv1.2")).isTrue();
+        assertThat(member.isAccepted(plan.port("n1", port), "TLSv1.2")).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource
-    void ciphersWithoutForwardSecrecyOrAuthenticationAreRefused(Port port) throws Exception {
+    void rejectsCiphersWithoutForwardSecrecyOrAead(PortType port) throws Exception {
         try (SSLSocket socket = member.dial(plan.port("n1", port), "TLSv1.2")) {
             socket.setEnabledCipherSuites(Stream.of(socket.getSupportedCipherSuites())
                     .filter(suite -> suite.contains("_CBC_") || suite.startsWith("TLS_RSA_"))
@@ -86,12 +87,13 @@ class NodeProcessClusterTest {
 
     @ParameterizedTest
     @EnumSource
-    void allCallsOfAClientMayEndAtOnce(Port port) throws Exception {
-        try (Wire wire = new Wire(plan.port("n1", port)).greet()) {
+    void aClientMayCancelAllItsCallsAtOnce(PortType port) throws Exception {
+        try (RawConnection connection = new RawConnection(plan.port("n1", port)).handshake()) {
             for (int i = 1; i <= 3_200; i++) {
-                wire.send(Wire.RESET, wire.begin(LimitedNode.path(port)), Wire.CANCEL);
+                connection.send(
+                        RawConnection.RESET, connection.openStream(NodeWithLowLimits.path(port)), RawConnection.CANCEL);
                 if (i % 800 == 0) {
-                    wire.ping();
+                    connection.ping();
                 }
             }
         }
@@ -99,20 +101,24 @@ class NodeProcessClusterTest {
 
     @ParameterizedTest
     @EnumSource
-    void wrongCallersDoNotFillTheLog(Port port) throws Exception {
+    void malformedRequestsDoNotFloodTheLog(PortType port) throws Exception {
         int number = plan.port("n1", port);
         int before = Files.readAllLines(command.output()).size();
         for (int i = 0; i < 10; i++) {
-            try (Wire frames = new Wire(number).greet();
-                    Wire text = new Wire(number)) {
-                frames.send(Wire.RESET, frames.begin(LimitedNode.path(port)), Wire.CANCEL);
-                frames.send(Wire.WINDOW_UPDATE, frames.begin(LimitedNode.path(port)), Integer.MAX_VALUE);
-                frames.begin(LimitedNode.path(port));
-                frames.send(Wire.WINDOW_UPDATE, 0, 0);
+            try (RawConnection frames = new RawConnection(number).handshake();
+                    RawConnection text = new RawConnection(number)) {
+                frames.send(RawConnection.RESET, frames.openStream(NodeWithLowLimits.path(port)), RawConnection.CANCEL);
+                frames.send(
+                        RawConnection.WINDOW_UPDATE,
+                        frames.openStream(NodeWithLowLimits.path(port)),
+                        Integer.MAX_VALUE);
+                frames.openStream(NodeWithLowLimits.path(port));
+                frames.send(RawConnection.WINDOW_UPDATE, 0, 0);
                 frames.awaitClose();
-                text.text("no protocol that anybody knows\r\n\r\n");
+                text.sendText("no protocol that anybody knows\r\n\r\n");
             }
-            assertThatThrownBy(() -> LimitedNode.call(number, LimitedNode.path(port), new byte[] {-1}, "identity"))
+            assertThatThrownBy(() ->
+                            NodeWithLowLimits.call(number, NodeWithLowLimits.path(port), new byte[] {-1}, "identity"))
                     .isInstanceOf(RuntimeException.class);
         }
 
@@ -122,7 +128,7 @@ class NodeProcessClusterTest {
     }
 
     @Test
-    void theDataIsForItsOwnerAlone() {
+    void dataFilesAreAccessibleOnlyToTheirOwner() {
         // Retries, because the node may rename files during the walk.
         await().ignoreExceptions().untilAsserted(() -> {
             try (Stream<Path> data = Files.walk(directory.resolve("data/n1"))) {

@@ -57,19 +57,19 @@ class OverridesClusterTest {
     @TempDir
     private Path directory;
 
-    private final ConcurrentLinkedQueue<WatchEvent> told = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<WatchEvent> events = new ConcurrentLinkedQueue<>();
     private final Context.CancellableContext watch = Context.current().withCancellation();
-    private NodesInOneJvm nodes;
+    private InProcessCluster nodes;
     private Thread watcher = new Thread(() -> {});
 
     @BeforeEach
     void startCluster() throws Exception {
-        nodes = NodesInOneJvm.steady(directory, """
+        nodes = InProcessCluster.stableLeader(directory, """
                 stop:
                   drain: 100ms
                   leadership: 500ms
                 """);
-        soon(() -> assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getFeatureLevel() >= 2));
+        eventually(() -> assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getFeatureLevel() >= 2));
         register(P1, "a");
         register(P2, "b");
         register(O1, "a");
@@ -83,63 +83,63 @@ class OverridesClusterTest {
     }
 
     @Test
-    void whatAnOperatorWantsHoldsOnEveryNodeUntilItIsLiftedOrItsTimeIsOver() throws Exception {
+    void anOverrideAppliesOnEveryNodeUntilItIsClearedOrExpires() throws Exception {
         watch("n2");
         nodes.admin("n1")
                 .setOverride(override(DRAINING, "move").setService(PAYMENTS).build());
-        tells(P1, P2);
+        assertWatchReports(P1, P2);
         nodes.admin("n2").setOverride(override(DOWN, "power").setZone(ZONE_A).build());
-        tells(O1, P1);
+        assertWatchReports(O1, P1);
         nodes.admin("n3").setOverride(override(OUT, "disk").setKey(P2).build());
-        tells(P2);
-        holds();
+        assertWatchReports(P2);
+        assertOverridesApply();
 
         String former = nodes.status("n1").getHeader().getLeaderId();
-        soon(() -> nodes.admin(former).transferLeadership(TransferLeadershipRequest.getDefaultInstance()));
-        holds();
+        eventually(() -> nodes.admin(former).transferLeadership(TransferLeadershipRequest.getDefaultInstance()));
+        assertOverridesApply();
         for (String id : nodes.ids()) {
             nodes.stop(id);
             nodes.start(id);
-            soon(() -> assertThat(nodes.status(id).getReady()).isTrue());
+            eventually(() -> assertThat(nodes.status(id).getReady()).isTrue());
         }
         register(P1, "a"); // re-registers an instance, then registers a new one in the overridden zone
         register(key("carts", "c1"), "a");
-        holds();
-        everywhere(key("carts", "c1"), DOWN, "power");
+        assertOverridesApply();
+        assertOnAllNodes(key("carts", "c1"), DOWN, "power");
 
         nodes.admin("n1")
                 .clearOverride(ClearOverrideRequest.newBuilder().setZone(ZONE_A).build());
-        everywhere(P1, DRAINING, "move");
-        everywhere(O1, UP, "");
+        assertOnAllNodes(P1, DRAINING, "move");
+        assertOnAllNodes(O1, UP, "");
         nodes.admin("n1")
                 .setOverride(override(DOWN, "a second")
                         .setService(PAYMENTS)
                         .setExpiresAfterMillis(1_000)
                         .build());
-        everywhere(P1, UP, "");
-        everywhere(P2, OUT, "disk");
+        assertOnAllNodes(P1, UP, "");
+        assertOnAllNodes(P2, OUT, "disk");
         assertThat(overrides("n3")).extracting(Override::getReason).containsExactly("disk");
     }
 
     /** Asserts that the next watch events are overrides of these instances, all at the same revision. */
-    private void tells(InstanceKey... keys) {
-        soon(() -> {
-            assertThat(told).extracting(WatchEvent::getKey).containsExactly(keys);
-            assertThat(told)
+    private void assertWatchReports(InstanceKey... keys) {
+        eventually(() -> {
+            assertThat(events).extracting(WatchEvent::getKey).containsExactly(keys);
+            assertThat(events)
                     .extracting(WatchEvent::getRevision)
-                    .containsOnly(told.element().getRevision());
-            assertThat(told).allMatch(event -> event.getReason() == ChangeReason.CHANGE_REASON_OVERRIDDEN);
+                    .containsOnly(events.element().getRevision());
+            assertThat(events).allMatch(event -> event.getReason() == ChangeReason.CHANGE_REASON_OVERRIDDEN);
         });
-        told.clear();
+        events.clear();
     }
 
     /** Asserts that all three overrides are in effect on every node. */
-    private void holds() {
-        everywhere(P1, DOWN, "power");
-        everywhere(P2, OUT, "disk");
-        everywhere(O1, DOWN, "power");
+    private void assertOverridesApply() {
+        assertOnAllNodes(P1, DOWN, "power");
+        assertOnAllNodes(P2, OUT, "disk");
+        assertOnAllNodes(O1, DOWN, "power");
         for (String id : nodes.ids()) {
-            soon(() ->
+            eventually(() ->
                     assertThat(overrides(id)).extracting(Override::getReason).containsExactly("disk", "move", "power"));
         }
     }
@@ -150,9 +150,9 @@ class OverridesClusterTest {
                 .getOverridesList();
     }
 
-    private void everywhere(InstanceKey key, EffectiveStatus status, String reason) {
+    private void assertOnAllNodes(InstanceKey key, EffectiveStatus status, String reason) {
         for (String id : nodes.ids()) {
-            soon(() -> {
+            eventually(() -> {
                 Instance instance = nodes.discovery(id)
                         .getInstance(GetInstanceRequest.newBuilder().setKey(key).build())
                         .getInstance();
@@ -167,16 +167,16 @@ class OverridesClusterTest {
         WatchRequest all = WatchRequest.newBuilder()
                 .setFilter(InstanceFilter.INSTANCE_FILTER_ALL)
                 .build();
-        ConcurrentLinkedQueue<WatchResponse> begun = new ConcurrentLinkedQueue<>();
+        ConcurrentLinkedQueue<WatchResponse> synced = new ConcurrentLinkedQueue<>();
         watcher = new Thread(() -> watch.run(() -> {
             try {
                 DiscoveryServiceGrpc.newBlockingStub(nodes.channel(id))
                         .watch(all)
                         .forEachRemaining(response -> {
                             if (response.hasSynced()) {
-                                begun.add(response);
+                                synced.add(response);
                             } else if (response.hasChanges()) {
-                                told.addAll(response.getChanges().getEventsList());
+                                events.addAll(response.getChanges().getEventsList());
                             }
                         });
             } catch (StatusRuntimeException e) {
@@ -184,7 +184,7 @@ class OverridesClusterTest {
             }
         }));
         watcher.start();
-        soon(() -> assertThat(begun).isNotEmpty());
+        eventually(() -> assertThat(synced).isNotEmpty());
     }
 
     private void register(InstanceKey key, String zone) {
@@ -193,7 +193,7 @@ class OverridesClusterTest {
                 .setZone(zone)
                 .setLease(LeasePolicy.newBuilder().setNoTtl(true))
                 .build();
-        soon(() -> nodes.registration("n1")
+        eventually(() -> nodes.registration("n1")
                 .register(RegisterRequest.newBuilder().setInstance(spec).build()));
     }
 
@@ -212,7 +212,7 @@ class OverridesClusterTest {
                 .build();
     }
 
-    private static void soon(ThrowingRunnable assertion) {
+    private static void eventually(ThrowingRunnable assertion) {
         await().pollDelay(Duration.ZERO)
                 .atMost(Duration.ofSeconds(60))
                 .ignoreExceptions()

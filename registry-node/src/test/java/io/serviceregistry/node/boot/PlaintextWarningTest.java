@@ -8,10 +8,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.config.TlsMode;
-import io.serviceregistry.node.testkit.Authority;
-import io.serviceregistry.node.testkit.NodeFiles;
-import io.serviceregistry.node.testkit.RecordingFaults;
+import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.testkit.NodeTlsFiles;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,27 +47,29 @@ class PlaintextWarningTest {
 
     @ParameterizedTest
     @CsvSource({"OFF, 0.0.0.0", "ACCEPT, 0.0.0.0", "PREFER, ::"})
-    void aNodeWarnsOfPlaintextBeyondLoopback(TlsMode mode, String host) throws Exception {
+    void warnsOfPlaintextOnANonLoopbackAddress(NodeTlsMode mode, String host) throws Exception {
         assertThat(warningsAtTheStart(mode, host))
                 .singleElement()
                 .asString()
-                .startsWith("tls.mode is " + mode.word() + ": this node accepts plaintext on a non-loopback address");
+                .startsWith("tls.mode is " + mode.configValue()
+                        + ": this node accepts plaintext on a non-loopback address");
     }
 
     @ParameterizedTest
     @CsvSource({"OFF, 127.0.0.1", "PREFER, ::1", "REQUIRED, 0.0.0.0"})
-    void anyOtherNodeDoesNot(TlsMode mode, String host) throws Exception {
+    void doesNotWarnOnLoopbackOrIfTlsIsRequired(NodeTlsMode mode, String host) throws Exception {
         assertThat(warningsAtTheStart(mode, host)).isEmpty();
     }
 
-    private List<String> warningsAtTheStart(TlsMode mode, String host) throws Exception {
+    private List<String> warningsAtTheStart(NodeTlsMode mode, String host) throws Exception {
         Path noDirectory = Files.createFile(directory.resolve("data"));
-        NodeConfig config = NodeFiles.issued(directory, new Authority(), "test", "n1")
+        NodeConfig config = NodeTlsFiles.issued(directory, new TestCertificateAuthority(), "test", "n1")
                 .config(
                         mode,
                         Map.of("REGISTRY_NODE_BIND_HOST", host, "REGISTRY_NODE_DATA_DIR", noDirectory.toString()));
 
-        assertThatThrownBy(() -> Node.start(config, new RecordingFaults())).hasMessageStartingWith("node.data-dir");
+        assertThatThrownBy(() -> Node.start(config, new RecordingFaultHandler()))
+                .hasMessageStartingWith("node.data-dir");
         return log.list.stream()
                 .filter(line -> line.getLevel().equals(Level.WARN))
                 .map(ILoggingEvent::getFormattedMessage)

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
-import io.serviceregistry.node.config.Port;
-import io.serviceregistry.node.connection.Limit;
-import io.serviceregistry.node.connection.PortLimits;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.net.limits.PortLimitKind;
+import io.serviceregistry.node.net.limits.PortLimits;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -34,12 +34,12 @@ class PortLimitsClusterTest {
     private static final int CALLS = 20;
     private static final int RESETS = 30;
 
-    private static LimitedNode node;
+    private static NodeWithLowLimits node;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         Duration never = Duration.ofMinutes(10);
-        node = new LimitedNode(
+        node = new NodeWithLowLimits(
                 directory,
                 new PortLimits(CONNECTIONS, PER_ADDRESS, HANDSHAKES, CALLS, RESETS, 2 << 20, never, never, never));
     }
@@ -56,148 +56,148 @@ class PortLimitsClusterTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void aFullNodeTellsClientsWhyAndServesProbesAndMembers() throws Exception {
+    void aFullNodeRejectsClientsButServesProbesAndPeers() throws Exception {
         for (int i = 0; i < CONNECTIONS; i++) {
-            node.dialFrom(2 + i, i % 2 == 0 ? Port.GRPC : Port.HTTP).greet();
+            node.dialFrom(2 + i, i % 2 == 0 ? PortType.GRPC : PortType.HTTP).handshake();
         }
 
-        assertClientsAreTold("this node accepts at most 6 connections (limits.max-connections,");
+        assertClientsAreRejected("this node accepts at most 6 connections (limits.max-connections,");
         assertThat(node.get("/livez")).startsWith("HTTP/1.1 200");
         assertThat(node.get("/metrics"))
                 .contains(
                         "registry_port_connections{port=\"clients\"} 6.0",
                         "registry_port_refusals_total{limit=\"connections\",port=\"clients\"} 4.0");
-        node.dial(Port.PEER).greet();
-        node.dial(Port.RAFT).greet();
+        node.dial(PortType.PEER).handshake();
+        node.dial(PortType.RAFT).handshake();
     }
 
     @Test
-    void oneAddressDoesNotGetAllSeats() throws Exception {
+    void limitsClientConnectionsPerAddress() throws Exception {
         for (int i = 0; i < PER_ADDRESS; i++) {
-            node.dial(Port.GRPC).greet();
+            node.dial(PortType.GRPC).handshake();
         }
 
-        assertClientsAreTold(
+        assertClientsAreRejected(
                 "this node accepts at most 4 connections per address (limits.max-connections-per-address,");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"PEER", "RAFT"})
     @EnabledOnOs(OS.LINUX)
-    void aMemberGetsInWherePlaintextHasTakenAllSeats(Port port) throws Exception {
+    void acceptsAMemberIfPlaintextConnectionsUseAllSlots(PortType port) throws Exception {
         for (int i = 0; i < CONNECTIONS; i++) {
-            node.dialFrom(2 + i, port).greet();
+            node.dialFrom(2 + i, port).handshake();
         }
 
-        assertThatThrownBy(() -> node.dial(port).greet().ping())
+        assertThatThrownBy(() -> node.dial(port).handshake().ping())
                 .isInstanceOfAny(EOFException.class, SocketException.class);
-        node.dialAsMember(port).greet().ping();
-        assertThat(node.refusals(port, Limit.CONNECTIONS)).isOne();
+        node.dialAsMember(port).handshake().ping();
+        assertThat(node.rejections(port, PortLimitKind.CONNECTIONS)).isOne();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"PEER", "RAFT"})
     @EnabledOnOs(OS.LINUX)
-    void oneAddressDoesNotGetAllSeatsOfNodes(Port port) throws Exception {
-        long before = node.refusals(port, Limit.CONNECTIONS_PER_ADDRESS);
+    void limitsPeerConnectionsPerAddress(PortType port) throws Exception {
+        long before = node.rejections(port, PortLimitKind.CONNECTIONS_PER_ADDRESS);
         for (int i = 0; i < PER_ADDRESS; i++) {
-            node.dial(port).greet();
+            node.dial(port).handshake();
         }
 
-        assertThatThrownBy(() -> node.dial(port).greet().ping())
+        assertThatThrownBy(() -> node.dial(port).handshake().ping())
                 .isInstanceOfAny(EOFException.class, SocketException.class);
-        node.dialFrom(2, port).greet().ping();
-        node.dialAsMember(port).greet().ping();
-        assertThat(node.refusals(port, Limit.CONNECTIONS_PER_ADDRESS)).isEqualTo(before + 1);
+        node.dialFrom(2, port).handshake().ping();
+        node.dialAsMember(port).handshake().ping();
+        assertThat(node.rejections(port, PortLimitKind.CONNECTIONS_PER_ADDRESS)).isEqualTo(before + 1);
     }
 
     @ParameterizedTest
     @EnumSource
-    void silentStrangersMakeWayForANewcomer(Port port) throws Exception {
-        long before = node.refusals(port, Limit.HANDSHAKES);
-        Wire oldest = node.dial(port);
+    void evictsTheOldestIncompleteHandshake(PortType port) throws Exception {
+        long before = node.rejections(port, PortLimitKind.HANDSHAKES);
+        RawConnection oldest = node.dial(port);
         for (int i = 1; i < 3 * HANDSHAKES; i++) {
             node.dial(port);
         }
 
-        node.dialAsMember(port).greet();
+        node.dialAsMember(port).handshake();
 
         assertThat(oldest.awaitClose()).isEmpty();
-        assertThat(node.refusals(port, Limit.HANDSHAKES) - before).isGreaterThan(2 * HANDSHAKES);
+        assertThat(node.rejections(port, PortLimitKind.HANDSHAKES) - before).isGreaterThan(2 * HANDSHAKES);
     }
 
     @ParameterizedTest
     @EnumSource
-    void oneStreamTooManyIsRefused(Port port) throws Exception {
-        Wire wire = node.dial(port).greet();
+    void rejectsAStreamOverTheLimit(PortType port) throws Exception {
+        RawConnection connection = node.dial(port).handshake();
         for (int i = 0; i <= CALLS; i++) {
-            wire.begin(LimitedNode.path(port));
+            connection.openStream(NodeWithLowLimits.path(port));
         }
 
-        assertThat(wire.nextReset()).isEqualTo(Wire.REFUSED_STREAM);
+        assertThat(connection.nextReset()).isEqualTo(RawConnection.REFUSED_STREAM);
     }
 
     @Test
-    void onePipelinedRequestTooManyEndsTheConnection() throws Exception {
-        long before = node.refusals(Port.HTTP, Limit.FLOOD);
+    void closesAConnectionWithTooManyPipelinedRequests() throws Exception {
+        long before = node.rejections(PortType.HTTP, PortLimitKind.FLOOD);
 
-        node.dial(Port.HTTP)
-                .text("GET /v1/namespaces HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n".repeat(CALLS + 1))
+        node.dial(PortType.HTTP)
+                .sendText("GET /v1/namespaces HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n".repeat(CALLS + 1))
                 .awaitClose();
 
-        assertThat(node.refusals(Port.HTTP, Limit.FLOOD)).isGreaterThan(before);
+        assertThat(node.rejections(PortType.HTTP, PortLimitKind.FLOOD)).isGreaterThan(before);
     }
 
     @ParameterizedTest
     @EnumSource
-    void oneResetTooManyEndsTheConnection(Port port) throws Exception {
-        assertResetsAreLimited(port, Wire.RESET, Wire.CANCEL);
+    void closesAConnectionWithTooManyResets(PortType port) throws Exception {
+        assertResetsAreLimited(port, RawConnection.RESET, RawConnection.CANCEL);
     }
 
     @ParameterizedTest
     @EnumSource
-    void resetsThatACallerProvokesCountToo(Port port) throws Exception {
-        assertResetsAreLimited(port, Wire.WINDOW_UPDATE, Integer.MAX_VALUE);
+    void countsResetsThatAClientProvokes(PortType port) throws Exception {
+        assertResetsAreLimited(port, RawConnection.WINDOW_UPDATE, Integer.MAX_VALUE);
     }
 
     /** Excludes the HTTP port, which responds to any number of pings as long as the client reads the responses. */
     @ParameterizedTest
     @EnumSource(names = {"GRPC", "PEER", "RAFT"})
-    void aFloodOfPingsEndsTheConnection(Port port) throws Exception {
-        long before = node.refusals(port, Limit.FLOOD);
-        Wire wire = node.dial(port).greet();
+    void closesAConnectionOnAPingFlood(PortType port) throws Exception {
+        long before = node.rejections(port, PortLimitKind.FLOOD);
+        RawConnection connection = node.dial(port).handshake();
 
-        wire.text("\0\0\10\6\0\0\0\0\0any ping".repeat(100));
+        connection.sendText("\0\0\10\6\0\0\0\0\0any ping".repeat(100));
 
-        assertThat(wire.nextGoAway()).isEqualTo(Wire.ENHANCE_YOUR_CALM);
-        wire.awaitClose();
-        assertThat(node.refusals(port, Limit.FLOOD)).isGreaterThan(before);
+        assertThat(connection.nextGoAway()).isEqualTo(RawConnection.ENHANCE_YOUR_CALM);
+        connection.awaitClose();
+        assertThat(node.rejections(port, PortLimitKind.FLOOD)).isGreaterThan(before);
     }
 
     @ParameterizedTest
     @EnumSource
-    void headersWithoutEndEndTheConnection(Port port) throws Exception {
-        Wire wire = node.dial(port).greet();
-        wire.send(Wire.HEADERS, 0, 1, new byte[Wire.FRAME_BYTES]);
-        for (int i = 0; i < (port == Port.HTTP ? 3 : 1); i++) {
-            wire.send(Wire.CONTINUATION, 0, 1, new byte[Wire.FRAME_BYTES]);
+    void closesAConnectionWithOversizedHeaders(PortType port) throws Exception {
+        RawConnection connection = node.dial(port).handshake();
+        connection.send(RawConnection.HEADERS, 0, 1, new byte[RawConnection.FRAME_BYTES]);
+        for (int i = 0; i < (port == PortType.HTTP ? 3 : 1); i++) {
+            connection.send(RawConnection.CONTINUATION, 0, 1, new byte[RawConnection.FRAME_BYTES]);
         }
 
-        assertThat(wire.awaitClose()).contains("Header size exceeded max allowed size");
+        assertThat(connection.awaitClose()).contains("Header size exceeded max allowed size");
     }
 
     @ParameterizedTest
     @EnumSource
-    void emptyPiecesOfHeadersEndTheConnection(Port port) throws Exception {
-        Wire wire = node.dial(port).greet();
-        wire.send(Wire.HEADERS, 0, 1, new byte[0]);
-        wire.text("\0\0\0\t\0\0\0\0\1".repeat(100));
+    void closesAConnectionOnEmptyContinuationFrames(PortType port) throws Exception {
+        RawConnection connection = node.dial(port).handshake();
+        connection.send(RawConnection.HEADERS, 0, 1, new byte[0]);
+        connection.sendText("\0\0\0\t\0\0\0\0\1".repeat(100));
 
-        assertThat(wire.nextGoAway()).isEqualTo(Wire.ENHANCE_YOUR_CALM);
+        assertThat(connection.nextGoAway()).isEqualTo(RawConnection.ENHANCE_YOUR_CALM);
     }
 
     @Test
-    void httpNamesWhatIsTooLargeOrTooDeep() throws Exception {
+    void httpErrorsNameTheSizeOrNestingLimit() throws Exception {
         assertThat(node.get("/" + "a".repeat(33 << 10))).contains(" 414 ", "32 KiB");
         assertThat(node.post("a: " + "a".repeat(17 << 10) + "\r\n\r\n")).contains(" 431 ", "16 KiB");
         assertThat(node.post("content-length: 1048577\r\n\r\n" + " ".repeat(1_048_577)))
@@ -208,7 +208,7 @@ class PortLimitsClusterTest {
 
     @ParameterizedTest
     @CsvSource({"GRPC, 1", "PEER, 8", "RAFT, 16"})
-    void aMessageThatIsTooLargeIsRefusedAlsoWhenItComesSmall(Port port, int mebibytes) {
+    void rejectsAnOversizedMessageEvenIfCompressed(PortType port, int mebibytes) {
         byte[] message = UnknownFieldSet.newBuilder()
                 .mergeLengthDelimitedField(15, ByteString.copyFrom(new byte[mebibytes << 20]))
                 .build()
@@ -222,7 +222,7 @@ class PortLimitsClusterTest {
 
     @ParameterizedTest
     @EnumSource(names = {"GRPC", "PEER", "RAFT"})
-    void aMessageThatIsTooDeepIsRefused(Port port) {
+    void rejectsATooDeeplyNestedMessage(PortType port) {
         // The two characters are the protobuf start-group and end-group tags of field 15.
         byte[] groups = ("{".repeat(101) + "|".repeat(101)).getBytes(StandardCharsets.US_ASCII);
 
@@ -230,23 +230,23 @@ class PortLimitsClusterTest {
                 .hasMessageMatching("(UNKNOWN|INTERNAL|INVALID_ARGUMENT).*");
     }
 
-    private static void assertResetsAreLimited(Port port, int frame, int content) throws IOException {
-        long before = node.refusals(port, Limit.FLOOD);
-        Wire wire = node.dial(port).greet();
+    private static void assertResetsAreLimited(PortType port, int frame, int content) throws IOException {
+        long before = node.rejections(port, PortLimitKind.FLOOD);
+        RawConnection connection = node.dial(port).handshake();
         for (int i = 0; i < RESETS; i++) {
-            wire.send(frame, wire.begin(LimitedNode.path(port)), content);
-            wire.ping();
+            connection.send(frame, connection.openStream(NodeWithLowLimits.path(port)), content);
+            connection.ping();
         }
 
-        wire.send(frame, wire.begin(LimitedNode.path(port)), content);
+        connection.send(frame, connection.openStream(NodeWithLowLimits.path(port)), content);
 
-        assertThat(wire.nextGoAway()).isEqualTo(Wire.ENHANCE_YOUR_CALM);
-        wire.awaitClose();
-        assertThat(node.refusals(port, Limit.FLOOD)).isEqualTo(before + 1);
+        assertThat(connection.nextGoAway()).isEqualTo(RawConnection.ENHANCE_YOUR_CALM);
+        connection.awaitClose();
+        assertThat(node.rejections(port, PortLimitKind.FLOOD)).isEqualTo(before + 1);
     }
 
-    private static void assertClientsAreTold(String why) throws IOException {
-        assertThatThrownBy(() -> node.call(Port.GRPC, new byte[0], "identity"))
+    private static void assertClientsAreRejected(String why) throws IOException {
+        assertThatThrownBy(() -> node.call(PortType.GRPC, new byte[0], "identity"))
                 .hasMessageStartingWith("UNAVAILABLE: NOT_READY: " + why);
         assertThat(node.get("/v1/namespaces")).contains(" 503 ", "OVERLOADED", why);
     }

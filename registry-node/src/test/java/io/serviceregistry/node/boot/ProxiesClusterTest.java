@@ -41,12 +41,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the example proxy configurations with real nginx and HAProxy. Only one of the three configured nodes is running. */
 class ProxiesClusterTest {
     private static final Path EXAMPLES = Path.of("../cluster-config/proxies");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private static Path directory;
 
-    private static NodesInOneJvm nodes;
+    private static InProcessCluster nodes;
 
     private final List<Integer> ports = FreePorts.find(2);
     private final HttpClient client = HttpClient.newHttpClient();
@@ -57,7 +57,7 @@ class ProxiesClusterTest {
     }
 
     @Test
-    void nginxPassesOnWhatItIsTo() throws Exception {
+    void nginxForwardsRequestsAndStreams() throws Exception {
         requireInstalled("nginx", "-v");
         Path server = example("nginx.conf", "listen ", "listen 127.0.0.1:");
         // Wraps the example as Debian's nginx.conf would. Runs as root, because other users cannot read the test's
@@ -69,28 +69,28 @@ class ProxiesClusterTest {
                 directory.resolve("whole.conf"),
                 "user root;\ndaemon off;\npid " + directory.resolve("nginx.pid") + ";\nerror_log stderr;\nevents {}\n"
                         + "http {\naccess_log off;\n" + temporary + "include " + server + ";\n}\n");
-        assertPassesOn(new ProcessBuilder("nginx", "-e", "stderr", "-c", whole.toString()));
+        assertForwards(new ProcessBuilder("nginx", "-e", "stderr", "-c", whole.toString()));
     }
 
     @Test
-    void haproxyPassesOnWhatItIsTo() throws Exception {
+    void haproxyForwardsRequestsAndStreams() throws Exception {
         requireInstalled("haproxy", "-v");
         Path whole = example("haproxy.cfg", "bind :", "bind 127.0.0.1:");
-        assertPassesOn(new ProcessBuilder("haproxy", "-db", "-f", whole.toString()));
+        assertForwards(new ProcessBuilder("haproxy", "-db", "-f", whole.toString()));
     }
 
-    private void assertPassesOn(ProcessBuilder program) throws Exception {
+    private void assertForwards(ProcessBuilder program) throws Exception {
         Process proxy = program.inheritIO().start();
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", ports.get(1))
                 .usePlaintext()
                 .build();
         try {
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT)
                     .ignoreExceptionsMatching(IOException.class::isInstance)
                     .untilAsserted(() -> assertThat(get("/readyz").statusCode()).isEqualTo(200));
-            assertNamesAndLongRequestsGetThrough();
-            assertEventsComeAsTheyHappen();
-            assertStreamsOfGrpcGetThrough(channel);
+            assertForwardsEscapedAndLongUrls();
+            assertEventsAreNotBuffered();
+            assertForwardsGrpcStreams(channel);
         } finally {
             channel.shutdownNow();
             proxy.destroy();
@@ -98,7 +98,7 @@ class ProxiesClusterTest {
         }
     }
 
-    private void assertNamesAndLongRequestsGetThrough() throws Exception {
+    private void assertForwardsEscapedAndLongUrls() throws Exception {
         register("a/../b");
         assertThat(get("/v1/namespaces/default/services/payments/instances/a%2F..%2Fb")
                         .statusCode())
@@ -114,7 +114,7 @@ class ProxiesClusterTest {
     }
 
     /** Reads each event before causing the next, so a proxy that buffers responses would never deliver the first. */
-    private void assertEventsComeAsTheyHappen() throws Exception {
+    private void assertEventsAreNotBuffered() throws Exception {
         HttpResponse<InputStream> stream =
                 client.send(request("/v1/watch?services=orders").build(), BodyHandlers.ofInputStream());
         try (InputStream body = stream.body()) {
@@ -141,7 +141,7 @@ class ProxiesClusterTest {
         return false;
     }
 
-    private static void assertStreamsOfGrpcGetThrough(ManagedChannel channel) {
+    private static void assertForwardsGrpcStreams(ManagedChannel channel) {
         Iterator<WatchResponse> watch = DiscoveryServiceGrpc.newBlockingStub(channel)
                 .withWaitForReady()
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
@@ -159,12 +159,12 @@ class ProxiesClusterTest {
     }
 
     private void register(String id) throws Exception {
-        HttpResponse<String> answer = client.send(
+        HttpResponse<String> response = client.send(
                 request("/v1/namespaces/default/services/payments/instances")
                         .POST(BodyPublishers.ofString("{\"instance\": {\"key\": {\"instance_id\": \"" + id + "\"}}}"))
                         .build(),
                 BodyHandlers.ofString());
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     private HttpResponse<String> get(String path) throws Exception {
@@ -173,12 +173,12 @@ class ProxiesClusterTest {
 
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(0) + path))
-                .timeout(PATIENCE);
+                .timeout(TIMEOUT);
     }
 
     /** Writes a copy of an example with this test's ports. The first backend is the running node; the others are unused ports. */
     private Path example(String name, String listen, String listenHere) throws IOException {
-        AddMemberRequest node = nodes.asMember("n1");
+        AddMemberRequest node = nodes.addMemberRequest("n1");
         String text = Files.readString(EXAMPLES.resolve(name))
                 .replace(listen, listenHere)
                 .replace("7500", ports.get(0).toString())

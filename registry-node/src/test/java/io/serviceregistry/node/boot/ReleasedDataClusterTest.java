@@ -38,10 +38,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that this version reads the data directory and the backup of each release without loss. Both contain every kind of data. */
 class ReleasedDataClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String DATA = "data.zip";
     private static final String BACKUP = "registry.backup";
-    private static final String ANSWERS = "answers.txt";
+    private static final String EXPECTED_STATE = "answers.txt";
     private static final List<String> NAMESPACES = List.of("default", "billing");
     private static final String SETTINGS = """
             raft:
@@ -79,16 +79,16 @@ class ReleasedDataClusterTest {
             zone { namespace: "billing" zone: "east" } status: EFFECTIVE_STATUS_OUT_OF_SERVICE reason: "power" owner: "bo\"""");
 
     /** Services whose leases all expire at once in one zone, which puts them in self-preservation. */
-    private static final List<String> CUT_OFF = List.of("inventory", "shipping");
+    private static final List<String> PARTITIONED_SERVICES = List.of("inventory", "shipping");
 
-    private static final int OF_EACH = 6;
+    private static final int INSTANCES_PER_SERVICE = 6;
     private static final long NEVER_GRANTED = 1_000_000;
 
     @TempDir
     private Path directory;
 
     @BeforeAll
-    static void writeThoseOfThisRelease(@TempDir Path scratch) throws Exception {
+    static void writeFixturesOfThisRelease(@TempDir Path scratch) throws Exception {
         if (Released.isWritten()) {
             write(Released.written(), scratch);
         }
@@ -100,16 +100,16 @@ class ReleasedDataClusterTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void theDataDirectoryOfAReleasedNodeIsOpenedWhole(Path release) throws Exception {
+    void opensTheDataDirectoryOfAReleaseWithoutLoss(Path release) throws Exception {
         unzip(Files.readAllBytes(release.resolve(DATA)), directory);
-        try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory, SETTINGS)) {
+        try (InProcessCluster nodes = new InProcessCluster(1, directory, SETTINGS)) {
             awaitReady(nodes);
-            assertWhole(nodes, Files.readString(release.resolve(ANSWERS)));
+            assertComplete(nodes, Files.readString(release.resolve(EXPECTED_STATE)));
         }
     }
 
-    private static void assertWhole(NodesInOneJvm nodes, String answers) throws TextFormat.ParseException {
-        assertThat(answers(nodes)).isEqualTo(answers);
+    private static void assertComplete(InProcessCluster nodes, String catalogText) throws TextFormat.ParseException {
+        assertThat(catalogText(nodes)).isEqualTo(catalogText);
         assertThat(renewed(nodes, 1, NEVER_GRANTED))
                 .as("the first lease of what was registered twice, and one that was never granted")
                 .containsExactly(RenewalStatus.RENEWAL_STATUS_REPLACED, RenewalStatus.RENEWAL_STATUS_UNKNOWN);
@@ -123,18 +123,18 @@ class ReleasedDataClusterTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void aBackupOfAReleasedNodeIsRestoredWhole(Path release) throws Exception {
+    void restoresTheBackupOfAReleaseWithoutLoss(Path release) throws Exception {
         Optional<Path> backup = Optional.of(release.resolve(BACKUP));
-        try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory, SETTINGS, "restored", backup)) {
+        try (InProcessCluster nodes = new InProcessCluster(1, directory, SETTINGS, "restored", backup)) {
             awaitReady(nodes);
-            assertThat(withoutCounts(answers(nodes)))
-                    .isEqualTo(withoutCounts(Files.readString(release.resolve(ANSWERS))));
+            assertThat(withoutCounters(catalogText(nodes)))
+                    .isEqualTo(withoutCounters(Files.readString(release.resolve(EXPECTED_STATE))));
             assertThat(nodes.faults()).isEmpty();
         }
     }
 
     /** Returns the catalog as text: every service with its self-preservation state, its instances in any status, and all overrides. */
-    private static String answers(NodesInOneJvm nodes) {
+    private static String catalogText(InProcessCluster nodes) {
         StringBuilder text = new StringBuilder();
         for (String namespace : NAMESPACES) {
             for (ServiceSummary service : nodes.discovery("n1")
@@ -161,12 +161,13 @@ class ReleasedDataClusterTest {
     }
 
     /** Removes revisions, timestamps and renewal counts. A restore advances the revision and renews all live leases. */
-    private static String withoutCounts(String answers) {
-        return answers.replaceAll("(?m)^ *([a-z]+_revision|[a-z]+_at_millis|renewals): \\d+\n", "")
+    private static String withoutCounters(String catalogText) {
+        return catalogText
+                .replaceAll("(?m)^ *([a-z]+_revision|[a-z]+_at_millis|renewals): \\d+\n", "")
                 .replaceAll("since_millis: \\d+", "since_millis: set");
     }
 
-    private static List<Instance> instances(NodesInOneJvm nodes, String namespace, String service) {
+    private static List<Instance> instances(InProcessCluster nodes, String namespace, String service) {
         return nodes.discovery("n1")
                 .discover(DiscoverRequest.newBuilder()
                         .setNamespace(namespace)
@@ -176,7 +177,7 @@ class ReleasedDataClusterTest {
                 .getInstancesList();
     }
 
-    private static long leaseOf(NodesInOneJvm nodes, String service, String id) {
+    private static long leaseOf(InProcessCluster nodes, String service, String id) {
         return instances(nodes, "default", service).stream()
                 .filter(instance -> instance.getSpec().getKey().getInstanceId().equals(id))
                 .mapToLong(Instance::getLeaseId)
@@ -184,7 +185,7 @@ class ReleasedDataClusterTest {
                 .orElseThrow();
     }
 
-    private static List<RenewalStatus> renewed(NodesInOneJvm nodes, long... leases) {
+    private static List<RenewalStatus> renewed(InProcessCluster nodes, long... leases) {
         RenewRequest.Builder request = RenewRequest.newBuilder();
         for (long lease : leases) {
             request.addLeaseIds(lease);
@@ -195,7 +196,7 @@ class ReleasedDataClusterTest {
     }
 
     /** Registers the instance at position {@code sequence}, starting at 1, with that sequence number in its request id. */
-    private static RegisterResponse register(NodesInOneJvm nodes, int sequence) throws TextFormat.ParseException {
+    private static RegisterResponse register(InProcessCluster nodes, int sequence) throws TextFormat.ParseException {
         RegisterRequest.Builder request = RegisterRequest.newBuilder();
         request.getRequestIdBuilder()
                 .setClientId("released")
@@ -206,7 +207,7 @@ class ReleasedDataClusterTest {
     }
 
     private static void write(Path release, Path directory) throws Exception {
-        try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory, SETTINGS)) {
+        try (InProcessCluster nodes = new InProcessCluster(1, directory, SETTINGS)) {
             awaitReady(nodes);
             fill(nodes);
             save(nodes, release);
@@ -214,8 +215,8 @@ class ReleasedDataClusterTest {
         Files.write(release.resolve(DATA), zip(directory));
     }
 
-    private static void fill(NodesInOneJvm nodes) throws IOException {
-        await().atMost(PATIENCE)
+    private static void fill(InProcessCluster nodes) throws IOException {
+        await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(nodes.status("n1").getFeatureLevel()).isEqualTo(FeatureLevel.NEWEST));
         RegisterRequest.Builder first = RegisterRequest.newBuilder();
@@ -229,28 +230,28 @@ class ReleasedDataClusterTest {
             TextFormat.merge(each, override);
             nodes.admin("n1").setOverride(override.build());
         }
-        for (String service : CUT_OFF) {
-            for (int i = 1; i <= OF_EACH; i++) {
-                RegisterRequest.Builder silent = RegisterRequest.newBuilder();
+        for (String service : PARTITIONED_SERVICES) {
+            for (int i = 1; i <= INSTANCES_PER_SERVICE; i++) {
+                RegisterRequest.Builder expiring = RegisterRequest.newBuilder();
                 TextFormat.merge("""
                         key { service: "%s" instance_id: "%d" } endpoints { uri: "http://10.1.0.%d:80" } zone: "west"
-                        lease { ttl_millis: 3000 remove_after_millis: 604800000 }""".formatted(service, i, i), silent.getInstanceBuilder());
-                nodes.registration("n1").register(silent.build());
+                        lease { ttl_millis: 3000 remove_after_millis: 604800000 }""".formatted(service, i, i), expiring.getInstanceBuilder());
+                nodes.registration("n1").register(expiring.build());
             }
         }
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(CUT_OFF)
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(PARTITIONED_SERVICES)
                         .allSatisfy(service ->
                                 assertThat(instances(nodes, "default", service)).allMatch(Instance::getHeld)));
-        await().atMost(PATIENCE.multipliedBy(3)).untilAsserted(() -> {
+        await().atMost(TIMEOUT.multipliedBy(3)).untilAsserted(() -> {
             renewed(nodes, leaseOf(nodes, "payments", "critical")); // adds log entries until a snapshot is taken
             assertThat(nodes.status("n1").getSnapshotIndex()).isPositive();
         });
     }
 
-    private static void save(NodesInOneJvm nodes, Path release) throws IOException {
+    private static void save(InProcessCluster nodes, Path release) throws IOException {
         Files.createDirectories(release);
-        Files.writeString(release.resolve(ANSWERS), answers(nodes));
+        Files.writeString(release.resolve(EXPECTED_STATE), catalogText(nodes));
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
         var parts = nodes.admin("n1").backup(BackupRequest.getDefaultInstance());
         while (parts.hasNext()) {
@@ -259,8 +260,8 @@ class ReleasedDataClusterTest {
         Files.write(release.resolve(BACKUP), backup.toByteArray());
     }
 
-    private static void awaitReady(NodesInOneJvm nodes) {
-        await().atMost(PATIENCE)
+    private static void awaitReady(InProcessCluster nodes) {
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.status("n1").getReady()).isTrue());
     }
 

@@ -21,21 +21,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests backward compatibility with released nodes: HTTP routes, metrics, exit codes and the API of the embedded registry. */
 class ReleasedInterfaceClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Pattern SAMPLE = Pattern.compile("(?m)^(registry_\\w*)(?:\\{(.*)})? ");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*\"");
 
     @TempDir
     private static Path directory;
 
-    private static NodesInOneJvm nodes;
-    private static NodesHttp http;
+    private static InProcessCluster nodes;
+    private static ClusterHttpClient http;
 
     @BeforeAll
     static void startNode() throws Exception {
-        nodes = new NodesInOneJvm(1, directory, NodesInOneJvm.QUICK_STOP);
-        http = new NodesHttp(nodes);
-        await().atMost(PATIENCE)
+        nodes = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP);
+        http = new ClusterHttpClient(nodes);
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.status("n1").getReady()).isTrue());
     }
 
@@ -45,48 +45,48 @@ class ReleasedInterfaceClusterTest {
     }
 
     @Test
-    void everyReleasedRouteTakesWhatItTook() throws Exception {
-        SortedSet<String> today = new TreeSet<>();
+    void keepsEveryReleasedRouteAndParameter() throws Exception {
+        SortedSet<String> current = new TreeSet<>();
         http.ok("GET", "n1", "/openapi.json", "")
                 .get("paths")
                 .properties()
                 .forEach(path -> path.getValue().properties().forEach(method -> {
                     String route = method.getKey().toUpperCase(Locale.ROOT) + ' ' + path.getKey();
-                    today.add(route);
+                    current.add(route);
                     for (JsonNode parameter : method.getValue().path("parameters")) {
-                        today.add(route + " takes " + parameter.path("name").asText() + " in "
+                        current.add(route + " takes " + parameter.path("name").asText() + " in "
                                 + parameter.path("in").asText());
                     }
                 }));
-        ReleasedNames.assertKept("http.txt", today);
+        ReleasedNames.assertKept("http.txt", current);
     }
 
     @Test
-    void everyReleasedMetricIsThereWithItsLabels() throws Exception {
-        SortedSet<String> today = new TreeSet<>();
+    void keepsEveryReleasedMetricAndLabel() throws Exception {
+        SortedSet<String> current = new TreeSet<>();
         Matcher sample = SAMPLE.matcher(http.send("GET", "n1", "/metrics", "").body());
         while (sample.find()) {
             String name = sample.group(1);
-            today.add(name);
+            current.add(name);
             Matcher label = LABEL.matcher(sample.group(2) == null ? "" : sample.group(2));
             while (label.find()) {
-                today.add(name + " by " + label.group(1));
+                current.add(name + " by " + label.group(1));
             }
         }
-        ReleasedNames.assertKept("metrics.txt", today);
+        ReleasedNames.assertKept("metrics.txt", current);
     }
 
     @Test
-    void anExitCodeMeansWhatItMeant() {
-        SortedSet<String> today = new TreeSet<>();
+    void keepsEveryReleasedExitCode() {
+        SortedSet<String> current = new TreeSet<>();
         for (ExitCode code : ExitCode.values()) {
-            today.add(code.number() + " " + code);
+            current.add(code.number() + " " + code);
         }
-        ReleasedNames.assertKept("exit-codes.txt", today);
+        ReleasedNames.assertKept("exit-codes.txt", current);
     }
 
     @Test
-    void testsOfApplicationsCompileAgainstTheEmbeddedRegistry() {
+    void keepsTheReleasedApiOfTheEmbeddedRegistry() {
         ReleasedNames.assertKept(
                 "embedded-api.txt", JavaSignatures.of("io.serviceregistry.node.boot", EmbeddedRegistry.class::equals));
     }

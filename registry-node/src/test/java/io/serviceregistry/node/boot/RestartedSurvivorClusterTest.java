@@ -1,18 +1,18 @@
 package io.serviceregistry.node.boot;
 
-import static io.serviceregistry.node.testkit.Gates.grant;
-import static io.serviceregistry.node.testkit.Gates.hash;
-import static io.serviceregistry.node.testkit.Gates.rule;
-import static io.serviceregistry.node.testkit.Gates.token;
+import static io.serviceregistry.node.testkit.AuthFixtures.grant;
+import static io.serviceregistry.node.testkit.AuthFixtures.hash;
+import static io.serviceregistry.node.testkit.AuthFixtures.rule;
+import static io.serviceregistry.node.testkit.AuthFixtures.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.api.cluster.ViewFreshness;
+import io.serviceregistry.node.core.access.AccessVerb;
 import io.serviceregistry.node.core.command.SetGrant;
-import io.serviceregistry.node.service.Freshness;
-import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.ReadOptions;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests stale reads on a node that restarted without a majority. Its log ends with a revocation that is not known to be committed. */
 class RestartedSurvivorClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String WEB = "/v1/namespaces/default/services/web/instances";
     private static final String LOCAL = "?read.consistency=local";
     private static final ReadOptions LOCAL_READ = ReadOptions.newBuilder()
@@ -49,37 +49,37 @@ class RestartedSurvivorClusterTest {
     private static final int NOERROR = 0;
     private static final int SERVFAIL = 2;
 
-    private static NodesInOneJvm nodes;
-    private static NodesHttp http;
+    private static InProcessCluster nodes;
+    private static ClusterHttpClient http;
 
     @BeforeAll
     static void restartOneOfTwo(@TempDir Path directory) throws Exception {
         Path operators = Files.writeString(directory.resolve("operators"), "root " + hash("root"));
-        String common = NodesInOneJvm.QUICK_STOP + "auth: {mode: closed, operators: " + operators + "}\n";
+        String common = InProcessCluster.QUICK_STOP + "auth: {mode: closed, operators: " + operators + "}\n";
         String apis =
                 "consul: {enabled: true}\neureka: {enabled: true}\ndns: {enabled: true, port: " + DNS_PORT + "}\n";
-        nodes = new NodesInOneJvm(2, directory, id -> id.equals("n1") ? common + apis : common);
-        http = new NodesHttp(nodes);
-        NodesHttp root = http.showing(token("root"));
-        await().atMost(PATIENCE)
-                .untilAsserted(() ->
-                        root.grant("n1", new SetGrant("anonymous", List.of(rule(Verb.DISCOVER, "*")), null, null, "")));
-        root.grant("n1", grant("kept", rule(Verb.DISCOVER, "*")));
-        root.grant("n1", grant("revoked", rule(Verb.DISCOVER, "*")));
+        nodes = new InProcessCluster(2, directory, id -> id.equals("n1") ? common + apis : common);
+        http = new ClusterHttpClient(nodes);
+        ClusterHttpClient root = http.withToken(token("root"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> root.grant(
+                        "n1", new SetGrant("anonymous", List.of(rule(AccessVerb.DISCOVER, "*")), null, null, "")));
+        root.grant("n1", grant("kept", rule(AccessVerb.DISCOVER, "*")));
+        root.grant("n1", grant("revoked", rule(AccessVerb.DISCOVER, "*")));
         long registeredAt =
                 root.ok("POST", "n1", WEB, """
                         {"instance": {"key": {"instance_id": "w1"}, "endpoints": [{"uri": "http://10.0.0.5:80"}],
                                       "lease": {"no_ttl": true}}}""").at("/header/log_index").asLong();
         Path mark = directory.resolve("n1/raft.low-water-mark");
         byte[] markBeforeRevocation =
-                await().atMost(PATIENCE).until(() -> Files.readAllBytes(mark), bytes -> indexIn(bytes) >= registeredAt);
+                await().atMost(TIMEOUT).until(() -> Files.readAllBytes(mark), bytes -> indexIn(bytes) >= registeredAt);
         root.ok("POST", "n1", "/v1/grants:revoke", "{\"who\": \"token:revoked\"}");
 
         nodes.stopAll();
         Files.write(mark, markBeforeRevocation); // simulates a crash: no final low-water mark and no final snapshot
         deleteSnapshots(directory.resolve("n1"));
         nodes.start("n1");
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> http.ok("GET", "n1", WEB + LOCAL, ""));
+        await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> http.ok("GET", "n1", WEB + LOCAL, ""));
     }
 
     @AfterAll
@@ -94,7 +94,7 @@ class RestartedSurvivorClusterTest {
 
         assertThat(response.get("instances")).hasSize(1);
         assertThat(response.at("/header/age_unknown").asBoolean()).isTrue();
-        assertThat(response.at("/header/age_millis").asLong()).isEqualTo(Freshness.UNKNOWN_AGE_MILLIS);
+        assertThat(response.at("/header/age_millis").asLong()).isEqualTo(ViewFreshness.UNKNOWN_AGE_MILLIS);
     }
 
     @ParameterizedTest
@@ -108,7 +108,7 @@ class RestartedSurvivorClusterTest {
         HttpResponse<String> response = http.send("GET", "n1", path, "");
 
         assertThat(response.body()).contains("10.0.0.5");
-        assertThat(response.headers().firstValueAsLong(ageHeader)).hasValue(Freshness.UNKNOWN_AGE_MILLIS);
+        assertThat(response.headers().firstValueAsLong(ageHeader)).hasValue(ViewFreshness.UNKNOWN_AGE_MILLIS);
     }
 
     @ParameterizedTest
@@ -137,7 +137,7 @@ class RestartedSurvivorClusterTest {
     }
 
     @Test
-    void dnsServesWhatItKnowsAndDeniesNothing() throws IOException {
+    void dnsServesKnownNamesAndFailsOthersWithServfail() throws IOException {
         assertThat(dnsCode("web")).isEqualTo(NOERROR);
         assertThat(dnsCode("api")).isEqualTo(SERVFAIL);
     }
@@ -159,7 +159,7 @@ class RestartedSurvivorClusterTest {
     @Test
     void aLocalBackupIsServed() {
         assertThat(nodes.admin("n1")
-                        .withInterceptors(Gates.showing(token("root")))
+                        .withInterceptors(AuthFixtures.bearerInterceptor(token("root")))
                         .backup(BackupRequest.newBuilder().setRead(LOCAL_READ).build()))
                 .toIterable()
                 .isNotEmpty();
@@ -167,9 +167,9 @@ class RestartedSurvivorClusterTest {
 
     @Test
     void aGrantThatTheTailOfTheLogRevokesIsNotHonoured() throws Exception {
-        assertThat(http.showing(token("kept")).status("GET", "n1", WEB + LOCAL, ""))
+        assertThat(http.withToken(token("kept")).status("GET", "n1", WEB + LOCAL, ""))
                 .isEqualTo(200);
-        assertThat(http.showing(token("revoked"))
+        assertThat(http.withToken(token("revoked"))
                         .send("GET", "n1", WEB + LOCAL, "")
                         .body())
                 .contains("NOT_READY", "permissions");
@@ -180,7 +180,7 @@ class RestartedSurvivorClusterTest {
                 .getBytes(StandardCharsets.US_ASCII);
         DatagramPacket response = new DatagramPacket(new byte[512], 512);
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+            socket.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
             socket.send(new DatagramPacket(query, query.length, InetAddress.getLoopbackAddress(), DNS_PORT));
             socket.receive(response);
         }

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.boot.NodeCommand.Ended;
+import io.serviceregistry.node.boot.NodeProcessRunner.ExitResult;
 import io.serviceregistry.node.codec.BackupFile;
-import io.serviceregistry.node.codec.BackupOrigin;
-import io.serviceregistry.node.core.command.EntryHeader;
+import io.serviceregistry.node.codec.BackupMetadata;
+import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.directory.DataDirectory;
+import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LongForm;
@@ -40,21 +40,21 @@ class RestoreClusterTest {
     /** Number of kills: half during the restore itself, half at a random time. {@code -Drounds=N} multiplies it by N. */
     private static final int KILLS = 6 * Integer.getInteger("rounds", 1);
 
-    private static final String MARK = "restore.unfinished";
+    private static final String MARKER = "restore.unfinished";
 
     @TempDir
     private Path directory;
 
     @Test
-    void aRestoreThatIsKilledAtAnyMomentIsWholeOrSeenToBeNone() throws Exception {
+    void aKilledRestoreIsEitherCompleteOrDetectedAsUnfinished() throws Exception {
         Path backup = backup();
-        NodeCommand nodes = new NodeCommand(directory);
-        long beganNanos = System.nanoTime();
+        NodeProcessRunner nodes = new NodeProcessRunner(directory);
+        long startNanos = System.nanoTime();
         Path data = directory.resolve("whole");
         assertThat(restore(nodes, data, backup).exitCode()).isZero();
-        long usualMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
-        Map<String, String> whole = content(data);
-        assertThat(whole).containsKeys("membership.properties").doesNotContainKey(MARK);
+        long usualMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        Map<String, String> complete = content(data);
+        assertThat(complete).containsKeys("membership.properties").doesNotContainKey(MARKER);
 
         Random random = new Random(4_711);
         int unfinished = 0;
@@ -64,7 +64,7 @@ class RestoreClusterTest {
             long afterMillis;
             if (kill % 2 == 0) {
                 // Waits for the marker file, so that the kill hits the restore itself even on a busy machine.
-                awaitMark(killed, process);
+                awaitMarker(killed, process);
                 afterMillis = random.nextLong(1 + usualMillis / 20);
             } else {
                 // Picks a time between the end of the JVM's startup and shortly after the end of the restore.
@@ -72,14 +72,14 @@ class RestoreClusterTest {
             }
             process.waitFor(afterMillis, TimeUnit.MILLISECONDS);
             process.destroyForcibly().waitFor();
-            boolean isBegun = Files.exists(killed.resolve(MARK));
-            boolean isDone = !isBegun && Files.exists(killed.resolve("membership.properties"));
-            unfinished += isBegun ? 1 : 0;
-            if (isBegun) {
+            boolean isStarted = Files.exists(killed.resolve(MARKER));
+            boolean isDone = !isStarted && Files.exists(killed.resolve("membership.properties"));
+            unfinished += isStarted ? 1 : 0;
+            if (isStarted) {
                 assertThatThrownBy(() -> DataDirectory.open(killed, "restored", "n1"))
                         .hasMessageContaining("contains a restore that was interrupted");
             }
-            Ended again = restore(nodes, killed, backup);
+            ExitResult again = restore(nodes, killed, backup);
             if (isDone) {
                 assertThat(again.exitCode()).isEqualTo(ExitCode.DATA_DIRECTORY.number());
                 assertThat(again.errorLines()).singleElement().asString().contains("is not empty");
@@ -88,30 +88,30 @@ class RestoreClusterTest {
                         .as("killed after %s ms: %s", afterMillis, again)
                         .isZero();
             }
-            assertThat(content(killed)).as("killed after %s ms", afterMillis).isEqualTo(whole);
+            assertThat(content(killed)).as("killed after %s ms", afterMillis).isEqualTo(complete);
         }
         assertThat(unfinished).as("kills within the restore itself").isPositive();
 
         // Simulates a kill while the marker file is being written, which a random kill rarely hits.
         Path killedAtMark = Files.createDirectory(directory.resolve("killed-at-mark"));
-        Files.createFile(killedAtMark.resolve(MARK + ".tmp"));
+        Files.createFile(killedAtMark.resolve(MARKER + ".tmp"));
         assertThat(restore(nodes, killedAtMark, backup).exitCode()).isZero();
-        assertThat(content(killedAtMark)).isEqualTo(whole);
+        assertThat(content(killedAtMark)).isEqualTo(complete);
     }
 
-    private static void awaitMark(Path data, Process process) {
+    private static void awaitMarker(Path data, Process process) {
         await("the restore begins or ends")
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofSeconds(90))
-                .until(() -> Files.exists(data.resolve(MARK)) || !process.isAlive());
+                .until(() -> Files.exists(data.resolve(MARKER)) || !process.isAlive());
     }
 
-    private Ended restore(NodeCommand nodes, Path data, Path backup) throws Exception {
+    private ExitResult restore(NodeProcessRunner nodes, Path data, Path backup) throws Exception {
         return nodes.run(arguments(nodes, data, backup));
     }
 
-    private String[] arguments(NodeCommand nodes, Path data, Path backup) throws IOException {
+    private String[] arguments(NodeProcessRunner nodes, Path data, Path backup) throws IOException {
         Path config = nodes.config(data.getFileName().toString(), "");
         Files.writeString(config, Files.readString(config).replace("id: test\n", "id: restored\n"));
         return new String[] {"--config", config.toString(), "--restore", backup.toString()};
@@ -144,14 +144,14 @@ class RestoreClusterTest {
 
     private Path backup() throws IOException {
         RegistryState state = new RegistryState(StateImage.empty());
-        state.beginEntry(new EntryHeader(1, 1, 1, 0));
+        state.beginEntry(new LogEntryHeader(1, 1, 1, 0));
         for (int i = 0; i < INSTANCES; i++) {
             state.apply(LoggedCommand.internal(Fixtures.register("payments/i-" + i)));
         }
         Path file = directory.resolve("backup");
         try (OutputStream out = Files.newOutputStream(file)) {
             BackupFile.write(
-                    new CatalogView(state.image()), new BackupOrigin("test", "n1", "1.2.3", 0, List.of()), out);
+                    new CatalogView(state.image()), new BackupMetadata("test", "n1", "1.2.3", 0, List.of()), out);
         }
         return file;
     }

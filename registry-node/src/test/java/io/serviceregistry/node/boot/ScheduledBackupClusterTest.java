@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.codec.BackupFile;
-import io.serviceregistry.node.metrics.Samples;
+import io.serviceregistry.node.metrics.MetricSamples;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,15 +18,15 @@ class ScheduledBackupClusterTest {
     void aNodeServesWhileItsBackupDirectoryFailsAndBacksUpOnceItWorks(@TempDir Path directory) throws Exception {
         Path backups = Files.writeString(directory.resolve("backups"), "not a directory");
         String settings = "backup: {dir: '" + backups + "', interval: 1s, keep: 1}\nstop: {drain: 100ms}\n";
-        try (NodesInOneJvm nodes = new NodesInOneJvm(1, directory, settings)) {
-            soon(() -> assertThat(nodes.status("n1").getReady()).isTrue());
-            soon(() ->
+        try (InProcessCluster nodes = new InProcessCluster(1, directory, settings)) {
+            eventually(() -> assertThat(nodes.status("n1").getReady()).isTrue());
+            eventually(() ->
                     assertThat(metric(nodes, "registry_backup_failures_total")).isPositive());
-            ClientDoor.of(nodes).get(0).register("n1", "payments", "http://10.0.0.7:8000");
+            ProtocolClient.of(nodes).get(0).register("n1", "payments", "http://10.0.0.7:8000");
 
             Files.delete(backups);
 
-            soon(() -> {
+            eventually(() -> {
                 try (Stream<Path> files = Files.list(backups)) {
                     Path file = files.filter(each -> each.toString().endsWith("+1.backup"))
                             .findAny()
@@ -39,13 +39,14 @@ class ScheduledBackupClusterTest {
         }
     }
 
-    private static double metric(NodesInOneJvm nodes, String name) throws Exception {
-        return Samples.parse(
-                        new NodesHttp(nodes).send("GET", "n1", "/metrics", "").body())
+    private static double metric(InProcessCluster nodes, String name) throws Exception {
+        return MetricSamples.parse(new ClusterHttpClient(nodes)
+                        .send("GET", "n1", "/metrics", "")
+                        .body())
                 .sum(name);
     }
 
-    private static void soon(ThrowingRunnable assertion) {
+    private static void eventually(ThrowingRunnable assertion) {
         await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(assertion);
     }
 }

@@ -25,14 +25,14 @@ final class SharedCluster implements AutoCloseable {
             eureka: {enabled: true}
             consul: {enabled: true}
             dns: {enabled: true, port: %d}
-            """ + NodesInOneJvm.QUICK_STOP;
+            """ + InProcessCluster.QUICK_STOP;
 
     private final Map<String, Integer> dnsPorts = new ConcurrentHashMap<>();
     private final TemporaryDirectory directory = TemporaryDirectory.create(CLUSTER_ID);
-    private final NodesInOneJvm nodes;
+    private final InProcessCluster nodes;
 
     SharedCluster() throws Exception {
-        nodes = NodesInOneJvm.steady(
+        nodes = InProcessCluster.stableLeader(
                 directory.path(), CLUSTER_ID, id -> SETTINGS.formatted(dnsPort(id)), id -> FeatureLevel.NEWEST);
         await().atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat(nodes.ids().stream().map(nodes::status))
@@ -40,7 +40,7 @@ final class SharedCluster implements AutoCloseable {
                         .allMatch(status -> status.getFeatureLevel() == status.getSupportedFeatureLevel()));
     }
 
-    NodesInOneJvm nodes() {
+    InProcessCluster nodes() {
         return nodes;
     }
 

@@ -17,15 +17,15 @@ final class SharedNode implements AutoCloseable {
     private static final String CLUSTER_ID = "shared-node";
 
     private final TemporaryDirectory directory = TemporaryDirectory.create(CLUSTER_ID);
-    private final NodesInOneJvm nodes;
+    private final InProcessCluster nodes;
 
     SharedNode() throws Exception {
-        nodes = new NodesInOneJvm(1, directory.path(), NodesInOneJvm.QUICK_STOP, CLUSTER_ID, Optional.empty());
+        nodes = new InProcessCluster(1, directory.path(), InProcessCluster.QUICK_STOP, CLUSTER_ID, Optional.empty());
         await().atMost(Duration.ofSeconds(60))
                 .untilAsserted(() -> assertThat(nodes.status("n1").getReady()).isTrue());
     }
 
-    NodesInOneJvm nodes() {
+    InProcessCluster nodes() {
         return nodes;
     }
 

@@ -2,7 +2,7 @@ package io.serviceregistry.node.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.boot.NodeCommand.Ended;
+import io.serviceregistry.node.boot.NodeProcessRunner.ExitResult;
 import io.serviceregistry.node.fault.ExitCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,8 +15,8 @@ class ShippedConfigurationClusterTest {
     private Path directory;
 
     @Test
-    void itsDataIsBelowTheFolderInWhichTheNodeIsStarted() throws Exception {
-        NodeCommand nodes = new NodeCommand(directory);
+    void storesDataUnderTheWorkingDirectory() throws Exception {
+        NodeProcessRunner nodes = new NodeProcessRunner(directory);
         Path shipped = Path.of("..", "cluster-config", "node.yaml").toAbsolutePath();
         ProcessBuilder command = nodes.command(Main.class, "--config", shipped.toString())
                 .directory(directory.toFile())
@@ -29,7 +29,7 @@ class ShippedConfigurationClusterTest {
         Process node = command.start();
         nodes.awaitListening(node);
         node.destroy();
-        assertThat(nodes.end(node)).isEqualTo(new Ended(ExitCode.OK.number(), List.of()));
+        assertThat(nodes.awaitExit(node)).isEqualTo(new ExitResult(ExitCode.OK.number(), List.of()));
         assertThat(directory.resolve("data").resolve("n1")).isDirectoryContaining("glob:**/raft");
     }
 }

@@ -11,14 +11,14 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.netty.pkitesting.X509Bundle;
-import io.serviceregistry.node.config.Address;
-import io.serviceregistry.node.config.Port;
-import io.serviceregistry.node.config.TlsMode;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.peer.PeerGrpcClient;
-import io.serviceregistry.node.testkit.Authority;
-import io.serviceregistry.node.testkit.NodeFiles;
+import io.serviceregistry.node.testkit.NodeTlsFiles;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.node.time.SystemClock;
-import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.CheckerServiceGrpc;
 import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
@@ -55,32 +55,32 @@ import org.junit.jupiter.params.provider.EnumSource;
 @EnumSource(names = {"ACCEPT", "PREFER", "REQUIRED"})
 @SuppressWarnings("NullAway.Init") // initialized before the tests of each mode
 class TlsPortsClusterTest {
-    private static final Duration LONG = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String N2 = "spiffe://test/node/n2";
 
     @TempDir
     private static Path directory;
 
-    private static Authority authority;
-    private static NodeFiles files;
-    private static NodesInOneJvm nodes;
+    private static TestCertificateAuthority authority;
+    private static NodeTlsFiles files;
+    private static InProcessCluster nodes;
 
-    private final TlsMode mode;
+    private final NodeTlsMode mode;
 
-    TlsPortsClusterTest(TlsMode mode) {
+    TlsPortsClusterTest(NodeTlsMode mode) {
         this.mode = mode;
     }
 
     @BeforeParameterizedClassInvocation
-    static void start(TlsMode mode) throws Exception {
-        authority = new Authority();
-        files = NodeFiles.issued(directory, authority, "test", "n1");
-        nodes = new NodesInOneJvm(
+    static void start(NodeTlsMode mode) throws Exception {
+        authority = new TestCertificateAuthority();
+        files = NodeTlsFiles.issued(directory, authority, "test", "n1");
+        nodes = new InProcessCluster(
                 1,
-                directory.resolve(mode.word()),
-                NodesInOneJvm.QUICK_STOP + files.section(mode) + "  reload-every: 100ms\n");
-        nodes.callBy("n1", new Visitor(null, authority).channel(port(Port.GRPC)));
-        await().atMost(LONG)
+                directory.resolve(mode.configValue()),
+                InProcessCluster.QUICK_STOP + files.section(mode) + "  reload-every: 100ms\n");
+        nodes.replaceChannel("n1", new TlsTestClient(null, authority).channel(port(PortType.GRPC)));
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.status("n1").getReady()).isTrue());
     }
 
@@ -91,59 +91,67 @@ class TlsPortsClusterTest {
     }
 
     @Test
-    void aNodeOfTheClusterGetsInEverywhere() throws Exception {
-        assertGetsIn(authority.node("test", "n2"), Port.values());
+    void acceptsANodeCertificateOnAllPorts() throws Exception {
+        assertAcceptedOn(authority.node("test", "n2"), PortType.values());
     }
 
     @Test
-    void theSameAuthorityMakesNobodyANode() throws Exception {
-        assertGetsIn(authority.issue(Authority.request("spiffe://test/workload/payments")), Port.GRPC, Port.HTTP);
-        assertGetsIn(authority.node("other", "n2"), Port.GRPC, Port.HTTP);
-        assertGetsIn(authority.issue(Authority.request()), Port.GRPC, Port.HTTP);
-        assertGetsIn(authority.issue(Authority.request(N2, "spiffe://test/node/n3")), Port.GRPC, Port.HTTP);
+    void acceptsOtherCertificatesOfTheSameCaOnlyOnClientPorts() throws Exception {
+        assertAcceptedOn(
+                authority.issue(TestCertificateAuthority.request("spiffe://test/workload/payments")),
+                PortType.GRPC,
+                PortType.HTTP);
+        assertAcceptedOn(authority.node("other", "n2"), PortType.GRPC, PortType.HTTP);
+        assertAcceptedOn(authority.issue(TestCertificateAuthority.request()), PortType.GRPC, PortType.HTTP);
+        assertAcceptedOn(
+                authority.issue(TestCertificateAuthority.request(N2, "spiffe://test/node/n3")),
+                PortType.GRPC,
+                PortType.HTTP);
     }
 
     @Test
     void clientsNeedNoCertificate() throws Exception {
-        assertGetsIn(null, Port.GRPC, Port.HTTP);
+        assertAcceptedOn(null, PortType.GRPC, PortType.HTTP);
     }
 
     @Test
-    void aCertificateOfAnotherAuthorityOrPastItsEndGetsInNowhere() throws Exception {
-        assertGetsIn(new Authority().node("test", "n2"));
-        assertGetsIn(
-                authority.issue(Authority.request(N2).notAfter(Instant.now().minusSeconds(60))));
+    void rejectsUntrustedAndExpiredCertificatesOnAllPorts() throws Exception {
+        assertAcceptedOn(new TestCertificateAuthority().node("test", "n2"));
+        assertAcceptedOn(authority.issue(
+                TestCertificateAuthority.request(N2).notAfter(Instant.now().minusSeconds(60))));
     }
 
     @Test
-    void plaintextIsTakenUntilTlsIsRequired() throws Exception {
-        for (Port port : Port.values()) {
-            assertThat(Visitor.getsInByPlaintext(port(port))).as(port.key()).isEqualTo(mode != TlsMode.REQUIRED);
+    void acceptsPlaintextUnlessTlsIsRequired() throws Exception {
+        for (PortType port : PortType.values()) {
+            assertThat(TlsTestClient.isPlaintextAccepted(port(port)))
+                    .as(port.key())
+                    .isEqualTo(mode != NodeTlsMode.REQUIRED);
         }
         assertThat(send(HttpClient.Version.HTTP_1_1, request("/metrics")).body())
-                .contains("registry_tls_plaintext_connections_total " + (mode == TlsMode.REQUIRED ? "0.0" : "4.0"))
+                .contains("registry_tls_plaintext_connections_total " + (mode == NodeTlsMode.REQUIRED ? "0.0" : "4.0"))
                 .containsPattern("registry_certificate_expires_seconds 259\\d{4}\\.");
     }
 
     @Test
-    void aSessionOfBeforeDoesNotBringARemovedRootBack() throws Exception {
-        Authority removed = new Authority();
+    void sessionResumptionDoesNotBypassARemovedCa() throws Exception {
+        TestCertificateAuthority removed = new TestCertificateAuthority();
         X509Bundle certificate = removed.node("test", "n2");
-        for (String version : Tls.VERSIONS) {
+        for (String version : NodeTls.VERSIONS) {
             files.trust(authority, removed);
-            awaitNewcomer(certificate, true);
-            Visitor regular = new Visitor(certificate, authority);
-            assertThat(openTo(regular, version)).containsExactly(Port.values());
+            awaitNewSession(certificate, true);
+            TlsTestClient resuming = new TlsTestClient(certificate, authority);
+            assertThat(acceptingPorts(resuming, version)).containsExactly(PortType.values());
 
             files.trust(authority);
-            awaitNewcomer(certificate, false);
+            awaitNewSession(certificate, false);
 
-            assertThat(openTo(regular, version)).as(version).isEmpty();
+            assertThat(acceptingPorts(resuming, version)).as(version).isEmpty();
         }
     }
 
     @Test
-    void noNodeSpeaksForAnotherToAPeer() throws Exception {
+    void aNodeCannotImpersonateAnotherOnThePeerPort() throws Exception {
         List<String> methods = Stream.of(
                         PeerServiceGrpc.getServiceDescriptor(),
                         MembershipServiceGrpc.getServiceDescriptor(),
@@ -154,8 +162,8 @@ class TlsPortsClusterTest {
 
         // The origin is the first field of every request. Uses a wrong cluster id, so that an authorized request has no
         // effect.
-        assertOnlyItsOwnName(
-                Port.PEER,
+        assertRejectsImpersonation(
+                PortType.PEER,
                 methods,
                 sender -> CurrentTermRequest.newBuilder()
                         .setOrigin(Origin.newBuilder().setClusterId("none").setNodeId(sender))
@@ -164,15 +172,15 @@ class TlsPortsClusterTest {
     }
 
     @Test
-    void noNodeSpeaksForAnotherInRaft() throws Exception {
+    void aNodeCannotImpersonateAnotherOnTheRaftPort() throws Exception {
         List<String> methods = RaftServerProtocolServiceGrpc.getServiceDescriptor().getMethods().stream()
                 .map(method -> method.getFullMethodName())
                 .toList();
 
         // The Raft header is the first field of every request. Uses a wrong recipient, so that an authorized request
         // has no effect.
-        assertOnlyItsOwnName(
-                Port.RAFT,
+        assertRejectsImpersonation(
+                PortType.RAFT,
                 methods,
                 sender -> RequestVoteRequestProto.newBuilder()
                         .setServerRequest(RaftRpcRequestProto.newBuilder()
@@ -183,12 +191,13 @@ class TlsPortsClusterTest {
     }
 
     @Test
-    void aNodeThatDialsTakesNobodyButTheNodeItAskedFor() throws Exception {
-        Tls tls = NodeFiles.issued(directory, authority, "test", "n2").open(TlsMode.PREFER, new SystemClock());
-        Optional<Address> n1 = Optional.of(nodes.config("n1").self().peer());
+    void aPeerClientVerifiesTheServersNodeId() throws Exception {
+        NodeTls tls =
+                NodeTlsFiles.issued(directory, authority, "test", "n2").open(NodeTlsMode.PREFER, new SystemClock());
+        Optional<HostPort> n1 = Optional.of(nodes.config("n1").self().peer());
         try (PeerGrpcClient n2 = new PeerGrpcClient("test", "n2", id -> n1, tls, new SystemClock())) {
-            assertThat(n2.statusOf("n1", LONG).join().tls().mode()).isEqualTo(mode);
-            assertThatThrownBy(n2.statusOf("n_3", LONG)::join)
+            assertThat(n2.statusOf("n1", TIMEOUT).join().tls().mode()).isEqualTo(mode);
+            assertThatThrownBy(n2.statusOf("n_3", TIMEOUT)::join)
                     .hasRootCauseMessage(
                             "the certificate is issued for \"spiffe://test/node/n1\" (expected: spiffe://test/node/n_3)");
         }
@@ -196,60 +205,61 @@ class TlsPortsClusterTest {
 
     @ParameterizedTest
     @EnumSource
-    void httpsReadsPathsAsHttpDoes(HttpClient.Version version) throws Exception {
-        new ClientDoor.Grpc(nodes).register("n1", "payments", "http://p:1/../a");
+    void httpsDecodesPathsLikeHttp(HttpClient.Version version) throws Exception {
+        new ProtocolClient.Grpc(nodes).register("n1", "payments", "http://p:1/../a");
 
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 send(version, request("/v1/namespaces/default/services/payments/instances/http:%2F%2Fp:1%2F..%2Fa"));
 
-        assertThat(answer).returns(200, HttpResponse::statusCode).returns(version, HttpResponse::version);
+        assertThat(response).returns(200, HttpResponse::statusCode).returns(version, HttpResponse::version);
     }
 
     @Test
-    void pagesOfMembersAreKnownByTheSchemesThatAreTaken() throws Exception {
-        String member = "://127.0.0.1:" + port(Port.HTTP);
+    void corsAndCspAllowMemberOriginsWithAcceptedSchemes() throws Exception {
+        String member = "://127.0.0.1:" + port(PortType.HTTP);
         String policy = send(HttpClient.Version.HTTP_2, request("/ui/"))
                 .headers()
                 .firstValue("content-security-policy")
                 .orElseThrow();
         for (String scheme : List.of("http", "https")) {
-            boolean taken = scheme.equals("https") || mode != TlsMode.REQUIRED;
+            boolean allowed = scheme.equals("https") || mode != NodeTlsMode.REQUIRED;
             HttpResponse<String> read =
                     send(HttpClient.Version.HTTP_2, request("/v1/namespaces").header("origin", scheme + member));
 
             assertThat(read.headers().firstValue("access-control-allow-origin").isPresent())
-                    .isEqualTo(taken);
-            assertThat(policy.contains(scheme + member)).isEqualTo(taken);
+                    .isEqualTo(allowed);
+            assertThat(policy.contains(scheme + member)).isEqualTo(allowed);
         }
     }
 
-    private static void assertGetsIn(@Nullable X509Bundle certificate, Port... expected) throws Exception {
-        for (String version : Tls.VERSIONS) {
-            assertThat(openTo(new Visitor(certificate, authority), version))
+    private static void assertAcceptedOn(@Nullable X509Bundle certificate, PortType... expected) throws Exception {
+        for (String version : NodeTls.VERSIONS) {
+            assertThat(acceptingPorts(new TlsTestClient(certificate, authority), version))
                     .as(version)
                     .containsExactly(expected);
         }
     }
 
-    private static void awaitNewcomer(X509Bundle certificate, boolean getsIn) {
-        await().atMost(LONG)
-                .untilAsserted(() -> assertThat(new Visitor(certificate, authority).getsIn(port(Port.PEER), "TLSv1.3"))
-                        .isEqualTo(getsIn));
+    private static void awaitNewSession(X509Bundle certificate, boolean accepted) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(
+                                new TlsTestClient(certificate, authority).isAccepted(port(PortType.PEER), "TLSv1.3"))
+                        .isEqualTo(accepted));
     }
 
-    private static List<Port> openTo(Visitor visitor, String version) throws IOException {
-        List<Port> open = new ArrayList<>();
-        for (Port port : Port.values()) {
-            if (visitor.getsIn(port(port), version)) {
+    private static List<PortType> acceptingPorts(TlsTestClient client, String version) throws IOException {
+        List<PortType> open = new ArrayList<>();
+        for (PortType port : PortType.values()) {
+            if (client.isAccepted(port(port), version)) {
                 open.add(port);
             }
         }
         return open;
     }
 
-    private static void assertOnlyItsOwnName(Port port, List<String> methods, Function<String, byte[]> from)
+    private static void assertRejectsImpersonation(PortType port, List<String> methods, Function<String, byte[]> from)
             throws Exception {
-        ManagedChannel n2 = new Visitor(authority.node("test", "n2"), authority).channel(port(port));
+        ManagedChannel n2 = new TlsTestClient(authority.node("test", "n2"), authority).channel(port(port));
         try {
             assertThat(methods).isNotEmpty().allSatisfy(method -> {
                 assertThatThrownBy(() -> call(n2, method, from.apply("n2")))
@@ -271,20 +281,22 @@ class TlsPortsClusterTest {
                         .setType(MethodDescriptor.MethodType.UNARY)
                         .setFullMethodName(method)
                         .build(),
-                CallOptions.DEFAULT.withDeadlineAfter(LONG),
+                CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT),
                 Empty.parseFrom(request));
     }
 
     private static HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port(Port.HTTP) + path))
-                .timeout(LONG);
+        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port(PortType.HTTP) + path))
+                .timeout(TIMEOUT);
     }
 
     private static HttpResponse<String> send(HttpClient.Version version, HttpRequest.Builder request) throws Exception {
-        return new Visitor(null, authority).http(version).send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return new TlsTestClient(null, authority)
+                .http(version)
+                .send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    private static int port(Port port) {
+    private static int port(PortType port) {
         return nodes.port("n1", port);
     }
 }

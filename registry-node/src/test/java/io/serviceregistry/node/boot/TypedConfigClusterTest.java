@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.config.NodeConfigLoader;
-import io.serviceregistry.node.eureka.EurekaClient;
-import io.serviceregistry.node.testkit.RecordingFaults;
+import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a node uses configuration values verbatim that YAML 1.1 would convert, such as {@code 1.10} and {@code 010}. */
 class TypedConfigClusterTest {
     @Test
-    void aNodeUsesItsConfigurationAsTyped(@TempDir Path directory) throws Exception {
+    void usesConfigurationValuesVerbatim(@TempDir Path directory) throws Exception {
         List<Integer> ports = FreePorts.find(5);
         String yaml = """
                 cluster:
@@ -27,13 +27,13 @@ class TypedConfigClusterTest {
                 checks: {allow: [loopback, nodes]}
                 audit: {file: off}
                 """.formatted(ports.get(0), ports.get(1), ports.get(2), ports.get(3), directory, ports.get(4));
-        Node node = Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaults());
+        Node node = Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaultHandler());
         try {
-            EurekaClient eureka = new EurekaClient("http://127.0.0.1:" + ports.get(4) + "/eureka");
+            EurekaTestClient eureka = new EurekaTestClient("http://127.0.0.1:" + ports.get(4) + "/eureka");
             // A new cluster responds with 503 until it has raised its feature level.
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> eureka.register("ORDERS/a", ""));
 
-            assertThat(new EurekaClient("http://127.0.0.1:" + ports.get(3))
+            assertThat(new EurekaTestClient("http://127.0.0.1:" + ports.get(3))
                             .status("GET", "/v1/namespaces/010/services/orders/instances/a"))
                     .isEqualTo(200);
         } finally {

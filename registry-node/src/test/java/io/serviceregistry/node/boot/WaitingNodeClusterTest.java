@@ -25,25 +25,25 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the responses of a node, n2, that has an empty data directory and is waiting to be added to the cluster of n1. */
 class WaitingNodeClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<Integer> PORTS = FreePorts.find(2);
     private static final int CONSUL_PORT = PORTS.get(0);
     private static final int DNS_PORT = PORTS.get(1);
     private static final int SERVFAIL = 2;
 
-    private static NodesInOneJvm nodes;
-    private static NodesHttp http;
+    private static InProcessCluster nodes;
+    private static ClusterHttpClient http;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        nodes = new NodesInOneJvm(1, directory, id -> id.equals("n1") ? "" : """
+        nodes = new InProcessCluster(1, directory, id -> id.equals("n1") ? "" : """
                 consul: {enabled: true, port: %d}
                 eureka: {enabled: true}
                 dns: {enabled: true, port: %d}
                 """.formatted(CONSUL_PORT, DNS_PORT));
-        nodes.startGuest("n2");
-        http = new NodesHttp(nodes);
-        await().atMost(PATIENCE)
+        nodes.startNewNode("n2");
+        http = new ClusterHttpClient(nodes);
+        await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .untilAsserted(() ->
                         assertThat(http.send("GET", "n2", "/readyz", "").body()).contains("waiting to be added"));
@@ -64,7 +64,7 @@ class WaitingNodeClusterTest {
         "POST, /heartbeat/us:http://10.0.0.7:8080",
         "PUT, /eureka/apps/PAYMENTS/p1"
     })
-    void httpCallsAreSentToAnotherNode(String method, String path) throws Exception {
+    void httpRequestsAreRejectedAsNotReady(String method, String path) throws Exception {
         HttpResponse<String> response = http.send(method, "n2", path, "");
 
         assertThat(response.statusCode()).isEqualTo(503);
@@ -100,7 +100,7 @@ class WaitingNodeClusterTest {
         byte[] query = "\0\1\1\0\0\1\0\0\0\0\0\0\3web\7service\6consul\0\0\1\0\1".getBytes(StandardCharsets.US_ASCII);
         DatagramPacket response = new DatagramPacket(new byte[512], 512);
         try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
-            socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+            socket.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
             socket.send(new DatagramPacket(query, query.length, InetAddress.getLoopbackAddress(), DNS_PORT));
             socket.receive(response);
         }

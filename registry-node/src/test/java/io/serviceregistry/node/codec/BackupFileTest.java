@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupFileTest {
-    private static final BackupOrigin ORIGIN =
-            new BackupOrigin("cluster-1", "n2", "1.2.3", 1_700_000_000_000L, List.of("10.0.0.1:7701"));
+    private static final BackupMetadata ORIGIN =
+            new BackupMetadata("cluster-1", "n2", "1.2.3", 1_700_000_000_000L, List.of("10.0.0.1:7701"));
 
     @TempDir
     Path directory;
@@ -31,40 +31,41 @@ class BackupFileTest {
     }
 
     @Test
-    void whatWasWrittenReadsBackEqual() throws IOException {
-        Files.write(file, written(Images.withEverything()));
+    void roundTrips() throws IOException {
+        Files.write(file, written(SampleStateImages.withEverything()));
         assertThat(BackupFile.read(file))
-                .isEqualTo(new Backup("cluster-1", List.of("10.0.0.1:7701"), Images.withEverything()));
+                .isEqualTo(
+                        new BackupContents("cluster-1", List.of("10.0.0.1:7701"), SampleStateImages.withEverything()));
     }
 
     @Test
-    void everyFlippedBitIsFound() throws IOException {
-        byte[] bytes = written(Images.small());
+    void detectsEveryFlippedBit() throws IOException {
+        byte[] bytes = written(SampleStateImages.small());
         for (int bit = 0; bit < 8 * bytes.length; bit++) {
-            assertDamaged(flipped(bytes, bit), "bit " + bit);
+            assertCorrupt(flipped(bytes, bit), "bit " + bit);
         }
     }
 
     @Test
-    void flippedBitsOfABiggerFileAreFound() throws IOException {
-        byte[] bytes = written(Images.withEverything());
+    void detectsFlippedBitsInALargerFile() throws IOException {
+        byte[] bytes = written(SampleStateImages.withEverything());
         Random random = new Random(7);
         for (int i = 0; i < 500; i++) {
             int bit = random.nextInt(8 * bytes.length);
-            assertDamaged(flipped(bytes, bit), "bit " + bit);
+            assertCorrupt(flipped(bytes, bit), "bit " + bit);
         }
     }
 
     @Test
-    void whateverIsMissingOrTooMuchAtTheEndIsFound() throws IOException {
-        byte[] bytes = written(Images.small());
+    void detectsTruncationAndTrailingBytes() throws IOException {
+        byte[] bytes = written(SampleStateImages.small());
         for (int length = 0; length < bytes.length; length++) {
-            assertDamaged(Arrays.copyOf(bytes, length), "the first " + length + " bytes");
+            assertCorrupt(Arrays.copyOf(bytes, length), "the first " + length + " bytes");
         }
-        assertDamaged(Arrays.copyOf(bytes, bytes.length + 1), "a byte too many");
+        assertCorrupt(Arrays.copyOf(bytes, bytes.length + 1), "a byte too many");
     }
 
-    private void assertDamaged(byte[] bytes, String what) throws IOException {
+    private void assertCorrupt(byte[] bytes, String what) throws IOException {
         Files.write(file, bytes);
         assertThatThrownBy(() -> BackupFile.read(file)).as(what).isInstanceOf(CorruptSnapshotException.class);
     }

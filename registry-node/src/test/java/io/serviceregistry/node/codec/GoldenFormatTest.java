@@ -9,8 +9,8 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import io.serviceregistry.node.core.access.Identity;
-import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.core.access.AccessRule;
+import io.serviceregistry.node.core.access.CallerIdentity;
 import io.serviceregistry.node.core.command.AdoptSettings;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.BeginTerm;
@@ -19,9 +19,9 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CompareStates;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.EndDue;
-import io.serviceregistry.node.core.command.Entry;
 import io.serviceregistry.node.core.command.ExpireLeases;
 import io.serviceregistry.node.core.command.FoundCluster;
+import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
@@ -38,18 +38,18 @@ import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.DigestReport;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceOrigin;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.StateReport;
-import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.ZoneKey;
 import io.serviceregistry.node.core.state.StateImage;
-import io.serviceregistry.node.testkit.Gates;
+import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -85,12 +85,12 @@ class GoldenFormatTest {
     @Test
     void entriesAreWrittenAsInVersion1() {
         assertThat(entryFile().text()).isEqualTo(entryFile().golden());
-        assertThat(EntryCodec.encode(entry())).isEqualTo(entryFile().goldenBytes());
+        assertThat(LogEntryCodec.encode(entry())).isEqualTo(entryFile().goldenBytes());
     }
 
     @Test
     void entriesOfVersion1AreRead() {
-        assertThat(EntryCodec.decode(ByteBuffer.wrap(entryFile().goldenBytes())))
+        assertThat(LogEntryCodec.decode(ByteBuffer.wrap(entryFile().goldenBytes())))
                 .isEqualTo(entry());
     }
 
@@ -108,25 +108,25 @@ class GoldenFormatTest {
     }
 
     @Test
-    void whatLevel2AddsIsWrittenAsBeforeAndRead() throws IOException {
-        HexFile entries = higherEntryFile();
+    void level2MatchesTheGoldenFiles() throws IOException {
+        GoldenHexFile entries = level2EntryFile();
         assertThat(entries.text()).isEqualTo(entries.golden());
-        assertThat(EntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(higherEntry());
-        HexFile snapshots = snapshotFile("snapshot-level2.hex", higherImage());
+        assertThat(LogEntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(level2Entry());
+        GoldenHexFile snapshots = snapshotFile("snapshot-level2.hex", level2Image());
         assertThat(snapshots.text()).isEqualTo(snapshots.golden());
         Path file = directory.resolve("snapshot.7_4711");
         Files.write(file, snapshots.goldenBytes());
-        assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(higherImage());
+        assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(level2Image());
     }
 
     @Test
-    void whatLevel3AddsIsWrittenAsBeforeAndRead() throws IOException {
+    void level3MatchesTheGoldenFiles() throws IOException {
         assertSnapshotOfLevel(3);
     }
 
     private void assertSnapshotOfLevel(int level) throws IOException {
-        StateImage image = Images.withEverything(level);
-        HexFile snapshots = snapshotFile("snapshot-level" + level + ".hex", image);
+        StateImage image = SampleStateImages.withEverything(level);
+        GoldenHexFile snapshots = snapshotFile("snapshot-level" + level + ".hex", image);
         assertThat(snapshots.text()).isEqualTo(snapshots.golden());
         Path file = directory.resolve("snapshot.7_4711");
         Files.write(file, snapshots.goldenBytes());
@@ -134,35 +134,36 @@ class GoldenFormatTest {
     }
 
     @Test
-    void whatLevel4AddsIsWrittenAsBeforeAndRead() throws IOException {
-        HexFile entries = entryFile("entry-level4.hex", entryWithRights());
+    void level4MatchesTheGoldenFiles() throws IOException {
+        GoldenHexFile entries = entryFile("entry-level4.hex", entryWithGrants());
         assertThat(entries.text()).isEqualTo(entries.golden());
-        assertThat(EntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(entryWithRights());
+        assertThat(LogEntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(entryWithGrants());
         assertSnapshotOfLevel(4);
     }
 
     @Test
-    void whatLevel5AddsIsWrittenAsBeforeAndRead() throws IOException {
-        HexFile entries = entryFile("entry-level5.hex", entryWithProbes());
+    void level5MatchesTheGoldenFiles() throws IOException {
+        GoldenHexFile entries = entryFile("entry-level5.hex", entryWithProbes());
         assertThat(entries.text()).isEqualTo(entries.golden());
-        assertThat(EntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(entryWithProbes());
+        assertThat(LogEntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(entryWithProbes());
         assertSnapshotOfLevel(5);
     }
 
     @Test
-    void whatLevel6AddsIsWrittenAsBeforeAndRead() throws IOException {
-        HexFile entries = entryFile("entry-level6.hex", foundingEntry());
+    void level6MatchesTheGoldenFiles() throws IOException {
+        GoldenHexFile entries = entryFile("entry-level6.hex", bootstrapEntry());
         assertThat(entries.text()).isEqualTo(entries.golden());
-        assertThat(EntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(foundingEntry());
+        assertThat(LogEntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes()))).isEqualTo(bootstrapEntry());
         assertSnapshotOfLevel(6);
     }
 
     /** {@link #everyFieldOfTheSchemaIsInTheGoldenFiles} verifies that these entries set every field of the schema. */
     @Test
     void everyFieldOfEveryCommandReachesApply() {
-        CommittedEntries committed = new CommittedEntries();
-        for (Entry proposed : List.of(entry(), higherEntry(), entryWithRights(), entryWithProbes(), foundingEntry())) {
-            byte[] logged = EntryCodec.encode(proposed);
+        CommittedEntryReader committed = new CommittedEntryReader();
+        for (LogEntry proposed :
+                List.of(entry(), level2Entry(), entryWithGrants(), entryWithProbes(), bootstrapEntry())) {
+            byte[] logged = LogEntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))
                     .as("on the leader")
@@ -182,13 +183,13 @@ class GoldenFormatTest {
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(entryFile().goldenBytes()), present);
         addPresent(
                 io.serviceregistry.proto.log.v1.Entry.parseFrom(
-                        higherEntryFile().goldenBytes()),
+                        level2EntryFile().goldenBytes()),
                 present);
-        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithRights())), present);
-        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithProbes())), present);
-        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(foundingEntry())), present);
+        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithGrants())), present);
+        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithProbes())), present);
+        addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(bootstrapEntry())), present);
         for (int level = 2; level <= FeatureLevel.NEWEST; level++) {
-            records(snapshotFile("snapshot-level" + level + ".hex", Images.withEverything(level))
+            records(snapshotFile("snapshot-level" + level + ".hex", SampleStateImages.withEverything(level))
                             .goldenBytes())
                     .forEach(record -> addPresent(record, present));
         }
@@ -199,22 +200,22 @@ class GoldenFormatTest {
     }
 
     @Test
-    void anUnknownFieldInAnyMessageOfAnEntryIsRefused() throws IOException {
+    void rejectsAnUnknownFieldAnywhereInAnEntry() throws IOException {
         Message golden =
                 io.serviceregistry.proto.log.v1.Entry.parseFrom(entryFile().goldenBytes());
         List<Message> variants = withUnknownFields(golden);
         variants.addAll(withUnknownFields(
-                io.serviceregistry.proto.log.v1.Entry.parseFrom(EntryCodec.encode(entryWithProbes()))));
+                io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithProbes()))));
         assertThat(variants).hasSizeGreaterThan(40);
         for (Message variant : variants) {
-            assertThatThrownBy(() -> EntryCodec.decode(ByteBuffer.wrap(variant.toByteArray())))
+            assertThatThrownBy(() -> LogEntryCodec.decode(ByteBuffer.wrap(variant.toByteArray())))
                     .isInstanceOf(CorruptLogException.class)
                     .hasMessageEndingWith(": unknown fields [99] (expected: none)");
         }
     }
 
     @Test
-    void anUnknownFieldInAnyMessageOfASnapshotIsRefused() throws IOException {
+    void rejectsAnUnknownFieldAnywhereInASnapshot() throws IOException {
         List<SnapshotRecord> records = goldenRecords();
         for (int i = 0; i < records.size(); i++) {
             for (Message variant : withUnknownFields(records.get(i))) {
@@ -225,7 +226,7 @@ class GoldenFormatTest {
                     record.writeDelimitedTo(bytes);
                 }
                 InputStream in = new ByteArrayInputStream(bytes.toByteArray());
-                assertThatThrownBy(() -> ImageCodec.read(in, CLUSTER))
+                assertThatThrownBy(() -> StateImageCodec.read(in, CLUSTER))
                         .isInstanceOf(CorruptSnapshotException.class)
                         .hasMessageEndingWith(": unknown fields [99] (expected: none)");
             }
@@ -233,9 +234,9 @@ class GoldenFormatTest {
     }
 
     /** Returns an entry with every command of the first feature level, both with all fields set and with optional fields absent. */
-    private static Entry entry() {
+    private static LogEntry entry() {
         InstanceKey key = InstanceKey.of("default", "payments", "i-3");
-        InstanceSpec spec = Images.spec(key, Status.STARTING);
+        InstanceSpec spec = SampleStateImages.spec(key, DeclaredStatus.STARTING);
         InstanceSpec plain = InstanceSpec.builder(InstanceKey.of("zürich", "\uD83D\uDE80", "a/b"))
                 .metadata(spec.metadata().headMap(""))
                 .weight(0)
@@ -244,11 +245,12 @@ class GoldenFormatTest {
         List<Command> commands = new ArrayList<>(List.of(
                 new RegisterInstance(spec, Condition.NONE, 0),
                 new RegisterInstance(plain, Condition.IF_ABSENT, 0),
-                new RegisterInstance(spec.withStatus(Status.DRAINING), Condition.PREVIOUS_LEASE, 40_771),
+                new RegisterInstance(spec.withStatus(DeclaredStatus.DRAINING), Condition.PREVIOUS_LEASE, 40_771),
                 new RenewLeases(new long[] {5, 6, 300, 1L << 40}),
-                new UpdateInstance(key, 40_771, 9_123, Status.OUT_OF_SERVICE, spec.metadata(), spec.checks(), 50),
+                new UpdateInstance(
+                        key, 40_771, 9_123, DeclaredStatus.OUT_OF_SERVICE, spec.metadata(), spec.checks(), 50),
                 new UpdateInstance(key, UpdateInstance.ANY, UpdateInstance.ANY, null, null, null, 0),
-                new UpdateInstance(key, 1, 2, Status.DOWN, plain.metadata(), List.of(), 3),
+                new UpdateInstance(key, 1, 2, DeclaredStatus.DOWN, plain.metadata(), List.of(), 3),
                 new DeregisterInstance(key, 40_771),
                 new ExpireLeases(7, List.of(new LeaseRef(40_771, 12), new LeaseRef(40_772, 0))),
                 new BeginTerm(7),
@@ -258,8 +260,8 @@ class GoldenFormatTest {
                 new EndDue(7),
                 new Barrier(),
                 new CompareStates(
-                        7, 4_700, List.of(new StateReport("n1", 0xFEDCBA9876543210L), new StateReport("n2", null)))));
-        for (Status status : Status.values()) {
+                        7, 4_700, List.of(new DigestReport("n1", 0xFEDCBA9876543210L), new DigestReport("n2", null)))));
+        for (DeclaredStatus status : DeclaredStatus.values()) {
             commands.add(new SetOverride(OverrideScope.of(key), status, "disk " + status, "ops", 3_600_000));
         }
         List<LoggedCommand> logged = new ArrayList<>();
@@ -268,42 +270,44 @@ class GoldenFormatTest {
         }
         RequestId request = new RequestId("client-1", 42, 40, 86_399_000);
         logged.set(0, new LoggedCommand(request, 86_405_000, commands.get(0)));
-        return new Entry(7, 86_400_000, logged);
+        return new LogEntry(7, 86_400_000, logged);
     }
 
     /** Returns an entry with the commands of feature level 2, preceded by the command that raises the level. */
-    private static Entry higherEntry() {
+    private static LogEntry level2Entry() {
         OverrideScope service = OverrideScope.of(new ServiceKey("default", "payments"));
         OverrideScope zone = OverrideScope.of(new ZoneKey("zürich", "eu-1a"));
         List<Command> commands = List.of(
                 new RaiseFeatureLevel(7, 2),
-                new SetOverride(service, Status.DRAINING, "move", "ana", 3_600_000),
-                new SetOverride(zone, Status.DOWN, "power", "bob", 0),
+                new SetOverride(service, DeclaredStatus.DRAINING, "move", "ana", 3_600_000),
+                new SetOverride(zone, DeclaredStatus.DOWN, "power", "bob", 0),
                 new ClearOverride(service),
                 new ClearOverride(zone));
-        return new Entry(
+        return new LogEntry(
                 7, 86_400_000, commands.stream().map(LoggedCommand::internal).toList());
     }
 
-    private static Entry entryWithRights() {
-        Identity caller = new Identity(List.of("spiffe://prod/ci"), "token:ana", "00ff", "10.0.0.9");
-        return new Entry(
+    private static LogEntry entryWithGrants() {
+        CallerIdentity caller = new CallerIdentity(List.of("spiffe://prod/ci"), "token:ana", "00ff", "10.0.0.9");
+        return new LogEntry(
                 7,
                 86_400_000,
                 List.of(
-                        Gates.by(caller, new SetGrant("token:shop", List.of(Rule.EVERYTHING), "why", 1_000L, "abcd")),
-                        Gates.by(caller, new RevokeGrant("token:shop")),
+                        AuthFixtures.by(
+                                caller,
+                                new SetGrant("token:shop", List.of(AccessRule.EVERYTHING), "why", 1_000L, "abcd")),
+                        AuthFixtures.by(caller, new RevokeGrant("token:shop")),
                         LoggedCommand.internal(new RenewLeases(new long[] {5}, 9_001)),
                         LoggedCommand.internal(new SetClosed(true))),
                 1_800_000_000_000L);
     }
 
-    private static Entry entryWithProbes() {
-        InstanceSpec spec = Images.probed();
+    private static LogEntry entryWithProbes() {
+        InstanceSpec spec = SampleStateImages.probed();
         List<Command> commands = List.of(
                 new RegisterInstance(spec, Condition.NONE, 0, 12),
                 new UpdateInstance(spec.key(), 39, 0, null, null, spec.checks(), 0, spec.origin()),
-                new UpdateInstance(spec.key(), 39, 0, null, null, null, 0, Origin.NONE),
+                new UpdateInstance(spec.key(), 39, 0, null, null, null, 0, InstanceOrigin.NONE),
                 new ReportCheck(
                         spec.key(),
                         39,
@@ -312,48 +316,49 @@ class GoldenFormatTest {
                         "slow",
                         spec.checks().get(0).probe()),
                 new RemoveCritical(7, List.of(39L, 40_771L)));
-        return new Entry(
+        return new LogEntry(
                 7, 86_400_000, commands.stream().map(LoggedCommand::internal).toList());
     }
 
-    private static Entry foundingEntry() {
-        return new Entry(7, 86_400_000, List.of(LoggedCommand.internal(new FoundCluster(1_800_000_000_000_123L))));
+    private static LogEntry bootstrapEntry() {
+        return new LogEntry(7, 86_400_000, List.of(LoggedCommand.internal(new FoundCluster(1_800_000_000_000_123L))));
     }
 
-    private static StateImage higherImage() {
-        return Images.withEverything(2);
+    private static StateImage level2Image() {
+        return SampleStateImages.withEverything(2);
     }
 
     private static StateImage image() {
-        return Images.withEverything();
+        return SampleStateImages.withEverything();
     }
 
-    private static HexFile entryFile() {
+    private static GoldenHexFile entryFile() {
         return entryFile("entry-v1.hex", entry());
     }
 
-    private static HexFile higherEntryFile() {
-        return entryFile("entry-level2.hex", higherEntry());
+    private static GoldenHexFile level2EntryFile() {
+        return entryFile("entry-level2.hex", level2Entry());
     }
 
-    private static HexFile entryFile(String name, Entry entry) {
-        HexFile file = new HexFile(name);
+    private static GoldenHexFile entryFile(String name, LogEntry entry) {
+        GoldenHexFile file = new GoldenHexFile(name);
         file.add(
                 "Entry",
-                EntryCodec.encode(new Entry(entry.proposerTerm(), entry.timeMillis(), List.of(), entry.wallMillis())));
+                LogEntryCodec.encode(
+                        new LogEntry(entry.proposerTerm(), entry.timeMillis(), List.of(), entry.wallMillis())));
         for (LoggedCommand command : entry.commands()) {
             file.add(command.command().getClass().getSimpleName(), field(CommandCodec.toProto(command)));
         }
         return file;
     }
 
-    private HexFile snapshotFile() throws IOException {
+    private GoldenHexFile snapshotFile() throws IOException {
         return snapshotFile("snapshot-v1.hex", image());
     }
 
-    private HexFile snapshotFile(String name, StateImage image) throws IOException {
+    private GoldenHexFile snapshotFile(String name, StateImage image) throws IOException {
         byte[] bytes = writtenSnapshot(image);
-        HexFile file = new HexFile(name);
+        GoldenHexFile file = new GoldenHexFile(name);
         file.add("magic, version", Arrays.copyOf(bytes, FILE_HEADER_BYTES));
         for (SnapshotRecord record : records(bytes)) {
             ByteArrayOutputStream delimited = new ByteArrayOutputStream();

@@ -2,8 +2,8 @@ package io.serviceregistry.node.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.command.Entry;
-import io.serviceregistry.node.core.command.EntryHeader;
+import io.serviceregistry.node.core.command.LogEntry;
+import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.model.FeatureLevel;
@@ -34,7 +34,7 @@ class ReleasedLogsTest {
     private static final int ENTRIES = 400;
 
     @BeforeAll
-    static void writeThoseOfThisRelease() throws IOException {
+    static void writeLogsOfThisRelease() throws IOException {
         if (Released.isWritten()) {
             write(Released.written().resolve(FILE));
         }
@@ -46,7 +46,7 @@ class ReleasedLogsTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void whatAReleaseAppliedIsAppliedToTheSameStates(Path release) throws IOException {
+    void replayingReleasedLogsGivesTheSameDigests(Path release) throws IOException {
         try (DataInputStream in =
                 new DataInputStream(new GZIPInputStream(Files.newInputStream(release.resolve(FILE))))) {
             int logs = in.readInt();
@@ -59,7 +59,7 @@ class ReleasedLogsTest {
 
     private static void replay(int log, DataInputStream in) throws IOException {
         RegistryState state = new RegistryState(StateImage.empty());
-        CommittedEntries committed = new CommittedEntries();
+        CommittedEntryReader committed = new CommittedEntryReader();
         int entries = in.readInt();
         for (int index = 1; index <= entries; index++) {
             long term = in.readLong();
@@ -71,8 +71,8 @@ class ReleasedLogsTest {
         }
     }
 
-    private static void apply(RegistryState state, long term, long index, Entry entry) {
-        state.beginEntry(new EntryHeader(term, index, entry.proposerTerm(), entry.timeMillis()));
+    private static void apply(RegistryState state, long term, long index, LogEntry entry) {
+        state.beginEntry(new LogEntryHeader(term, index, entry.proposerTerm(), entry.timeMillis()));
         entry.commands().forEach(state::apply);
     }
 
@@ -83,13 +83,13 @@ class ReleasedLogsTest {
             for (long seed = 1; seed <= LOGS; seed++) {
                 RandomLog log = new RandomLog(seed);
                 RegistryState state = new RegistryState(StateImage.empty());
-                CommittedEntries committed = new CommittedEntries();
+                CommittedEntryReader committed = new CommittedEntryReader();
                 out.writeInt(ENTRIES);
                 for (int index = 1; index <= ENTRIES; index++) {
                     RandomLog.LogEntry next = log.next(state.image());
-                    Entry entry = new Entry(
+                    LogEntry entry = new LogEntry(
                             next.header().proposerTerm(), next.header().timeMillis(), loggable(next.commands()));
-                    byte[] bytes = EntryCodec.encode(entry);
+                    byte[] bytes = LogEntryCodec.encode(entry);
                     apply(state, next.header().term(), index, committed.read(ByteBuffer.wrap(bytes), null));
                     out.writeLong(next.header().term());
                     out.writeInt(bytes.length);
@@ -105,11 +105,11 @@ class ReleasedLogsTest {
         return commands.stream()
                 .filter(logged ->
                         !(logged.command() instanceof RaiseFeatureLevel raise) || raise.level() <= FeatureLevel.NEWEST)
-                .filter(ReleasedLogsTest::hasBytes)
+                .filter(ReleasedLogsTest::isEncodable)
                 .toList();
     }
 
-    private static boolean hasBytes(LoggedCommand command) {
+    private static boolean isEncodable(LoggedCommand command) {
         try {
             return CommandCodec.toProto(command).getSerializedSize() > 0;
         } catch (IllegalArgumentException e) {

@@ -28,8 +28,8 @@ class SnapshotFileTest {
     }
 
     @Test
-    void whatWasWrittenReadsBackEqual() throws IOException {
-        StateImage image = Images.withEverything();
+    void roundTrips() throws IOException {
+        StateImage image = SampleStateImages.withEverything();
         assertThat(SnapshotFile.write(file, image, CLUSTER)).isEqualTo(Files.size(file));
         SnapshotFile.verify(file);
         assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(image);
@@ -39,29 +39,29 @@ class SnapshotFileTest {
 
     @Test
     void theStateBeforeTheFirstEntryReadsBackEqual() throws IOException {
-        StateImage image = Images.empty();
+        StateImage image = SampleStateImages.empty();
         SnapshotFile.write(file, image, CLUSTER);
         assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(image);
     }
 
     @Test
-    void aNewSnapshotTakesThePlaceOfTheFormer() throws IOException {
-        SnapshotFile.write(file, Images.withEverything(), CLUSTER);
-        SnapshotFile.write(file, Images.empty(), CLUSTER);
-        assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(Images.empty());
+    void replacesAnExistingSnapshot() throws IOException {
+        SnapshotFile.write(file, SampleStateImages.withEverything(), CLUSTER);
+        SnapshotFile.write(file, SampleStateImages.empty(), CLUSTER);
+        assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(SampleStateImages.empty());
     }
 
     @Test
-    void aSnapshotOfAnotherClusterIsRefused() throws IOException {
-        SnapshotFile.write(file, Images.withEverything(), CLUSTER);
+    void rejectsASnapshotOfAnotherCluster() throws IOException {
+        SnapshotFile.write(file, SampleStateImages.withEverything(), CLUSTER);
         assertThatThrownBy(() -> SnapshotFile.read(file, "cluster-2"))
                 .isInstanceOf(CorruptSnapshotException.class)
                 .hasMessage(file + ": record 0: SnapshotHeader: cluster: cluster-1 (expected: cluster-2)");
     }
 
     @Test
-    void everyFlippedBitIsFound() throws IOException {
-        byte[] bytes = written(Images.small());
+    void detectsEveryFlippedBit() throws IOException {
+        byte[] bytes = written(SampleStateImages.small());
         for (int bit = 0; bit < 8 * bytes.length; bit++) {
             byte[] damaged = bytes.clone();
             damaged[bit / 8] ^= (byte) (1 << bit % 8);
@@ -73,8 +73,8 @@ class SnapshotFileTest {
     }
 
     @Test
-    void everyTruncationIsFound() throws IOException {
-        byte[] bytes = written(Images.small());
+    void detectsEveryTruncation() throws IOException {
+        byte[] bytes = written(SampleStateImages.small());
         for (int length = 0; length < bytes.length; length++) {
             Files.write(file, Arrays.copyOf(bytes, length));
             assertThatThrownBy(() -> SnapshotFile.verify(file))
@@ -84,8 +84,8 @@ class SnapshotFileTest {
     }
 
     @Test
-    void bytesAtTheEndAreFound() throws IOException {
-        byte[] bytes = written(Images.small());
+    void detectsTrailingBytes() throws IOException {
+        byte[] bytes = written(SampleStateImages.small());
         Files.write(file, Arrays.copyOf(bytes, bytes.length + 1));
         assertThatThrownBy(() -> SnapshotFile.verify(file)).isInstanceOf(CorruptSnapshotException.class);
         byte[] twice = Arrays.copyOf(bytes, 2 * bytes.length);
@@ -97,8 +97,8 @@ class SnapshotFileTest {
     }
 
     @Test
-    void damageIsNamed() throws IOException {
-        byte[] bytes = written(Images.small());
+    void describesTheCorruption() throws IOException {
+        byte[] bytes = written(SampleStateImages.small());
         damaged(bytes, 0, "not a snapshot file: invalid magic number in the header");
         damaged(bytes, 11, "version: 0 (expected: 1; a newer format requires a newer node version)");
         damaged(bytes, 40, "SHA-256 checksum mismatch: the file is corrupt");
@@ -118,35 +118,35 @@ class SnapshotFileTest {
     }
 
     @Test
-    void aFailedWriteLeavesTheFormerSnapshotAndNoRest() throws IOException {
-        SnapshotFile.write(file, Images.small(), CLUSTER);
-        assertThatThrownBy(() -> SnapshotFile.write(file, Images.withEverything(), "half a pair: \uD83D"))
+    void aFailedWriteKeepsTheOldSnapshotAndLeavesNoTemporaryFile() throws IOException {
+        SnapshotFile.write(file, SampleStateImages.small(), CLUSTER);
+        assertThatThrownBy(() -> SnapshotFile.write(file, SampleStateImages.withEverything(), "half a pair: \uD83D"))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(Images.small());
+        assertThat(SnapshotFile.read(file, CLUSTER)).isEqualTo(SampleStateImages.small());
         assertThat(directory.toFile().list()).containsExactly("snapshot.3_99");
     }
 
     @Test
-    void whatAStoppedNodeLeftIsDeleted() throws IOException {
-        SnapshotFile.write(file, Images.small(), CLUSTER);
+    void deletesUnfinishedFiles() throws IOException {
+        SnapshotFile.write(file, SampleStateImages.small(), CLUSTER);
         Files.write(directory.resolve("snapshot.3_120.unfinished"), new byte[10]);
         SnapshotFile.deleteUnfinished(directory);
         assertThat(directory.toFile().list()).containsExactly("snapshot.3_99");
     }
 
     @Test
-    void anInstalledSnapshotCanBeForcedToTheDisk() throws IOException {
-        SnapshotFile.write(file, Images.small(), CLUSTER);
+    void fsyncsAnInstalledSnapshot() throws IOException {
+        SnapshotFile.write(file, SampleStateImages.small(), CLUSTER);
         SnapshotFile.fsync(file);
         assertThatThrownBy(() -> SnapshotFile.fsync(directory.resolve("snapshot.9_9")))
                 .isInstanceOf(NoSuchFileException.class);
     }
 
     @Test
-    void theImageTakesAsManyBytesAsItsStream() throws IOException {
+    void addsOnlyAHeaderAndAFooterToTheRecords() throws IOException {
         ByteArrayOutputStream stream = new ByteArrayOutputStream();
-        ImageCodec.write(Images.small(), CLUSTER, stream);
-        assertThat(written(Images.small())).hasSize(12 + stream.size() + 48);
+        StateImageCodec.write(SampleStateImages.small(), CLUSTER, stream);
+        assertThat(written(SampleStateImages.small())).hasSize(12 + stream.size() + 48);
     }
 
     private void damaged(byte[] bytes, int index, String message) throws IOException {

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.codec;
 
-import io.serviceregistry.node.testkit.Fuzz;
+import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,30 +23,30 @@ class StoredBytesFuzzTest {
     @ParameterizedTest
     @ValueSource(strings = {"entry-v1.hex", "entry-level2.hex"})
     void entries(String golden) {
-        Fuzz.bytes(
+        ParserFuzzer.bytes(
                 getClass(),
-                new HexFile(golden).goldenBytes(),
+                new GoldenHexFile(golden).goldenBytes(),
                 CorruptLogException.class,
-                bytes -> EntryCodec.decode(ByteBuffer.wrap(bytes)));
+                bytes -> LogEntryCodec.decode(ByteBuffer.wrap(bytes)));
     }
 
     @Test
     void snapshots() throws IOException {
         ByteArrayOutputStream good = new ByteArrayOutputStream();
-        ImageCodec.write(BackupFile.read(BACKUP).image(), "test", good);
+        StateImageCodec.write(BackupFile.read(BACKUP).image(), "test", good);
 
-        Fuzz.bytes(
+        ParserFuzzer.bytes(
                 getClass(),
                 good.toByteArray(),
                 CorruptSnapshotException.class,
-                bytes -> ImageCodec.read(new ByteArrayInputStream(bytes), "test"));
+                bytes -> StateImageCodec.read(new ByteArrayInputStream(bytes), "test"));
     }
 
     @Test
     void backups(@TempDir Path directory) throws IOException {
         byte[] good = Files.readAllBytes(BACKUP);
 
-        Fuzz.bytes(
+        ParserFuzzer.bytes(
                 getClass(),
                 Arrays.copyOf(good, good.length - FOOTER_BYTES),
                 CorruptSnapshotException.class,

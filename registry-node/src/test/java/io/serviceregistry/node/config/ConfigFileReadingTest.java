@@ -1,9 +1,10 @@
 package io.serviceregistry.node.config;
 
-import static io.serviceregistry.node.config.ConfigTexts.LEAST;
+import static io.serviceregistry.node.config.ConfigFixtures.MINIMAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.node.config.value.ConfigException;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -28,25 +29,25 @@ class ConfigFileReadingTest {
 
     @ParameterizedTest
     @MethodSource("encodings")
-    void filesThatWindowsEditorsSaveAreRead(String mark, Charset charset, @TempDir Path directory) throws IOException {
-        String yaml = mark + ("# f\u00fcr Z\u00fcrich\n" + LEAST).replace("\n", "\r\n");
+    void readsFilesWithAByteOrderMark(String mark, Charset charset, @TempDir Path directory) throws IOException {
+        String yaml = mark + ("# f\u00fcr Z\u00fcrich\n" + MINIMAL).replace("\n", "\r\n");
         Path file = Files.writeString(directory.resolve("node.yaml"), yaml, charset);
-        assertThat(NodeConfigLoader.load(file, Map.of())).isEqualTo(NodeConfigLoader.parse(LEAST, Map.of()));
+        assertThat(NodeConfigLoader.load(file, Map.of())).isEqualTo(NodeConfigLoader.parse(MINIMAL, Map.of()));
     }
 
     @Test
-    void aFileInAnotherEncodingIsToldWithItsLine(@TempDir Path directory) throws IOException {
+    void reportsTheLineOfAnUnsupportedEncoding(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("node.yaml");
-        Files.writeString(file, LEAST + "# f\u00fcr Z\u00fcrich", Charset.forName("windows-1252"));
+        Files.writeString(file, MINIMAL + "# f\u00fcr Z\u00fcrich", Charset.forName("windows-1252"));
         assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of()))
                 .hasMessage(file + ": line 8 is not UTF-8 (expected: a file saved as UTF-8)");
-        Files.writeString(file, LEAST, StandardCharsets.UTF_16LE);
+        Files.writeString(file, MINIMAL, StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> NodeConfigLoader.load(file, Map.of()))
                 .hasMessage(file + ": line 1 is not UTF-8 (expected: a file saved as UTF-8)");
     }
 
     @Test
-    void unreadableFileIsNamed() {
+    void reportsThePathOfAnUnreadableFile() {
         assertThatThrownBy(() -> NodeConfigLoader.load(Path.of("no-such.yaml"), Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("no-such.yaml: cannot be read");

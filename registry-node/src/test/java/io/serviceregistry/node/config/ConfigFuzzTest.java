@@ -3,7 +3,9 @@ package io.serviceregistry.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.testkit.Fuzz;
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -26,13 +28,13 @@ class ConfigFuzzTest {
             """;
 
     @Test
-    void files() {
-        Fuzz.text(getClass(), FILE, ConfigException.class, text -> NodeConfigLoader.parse(text, Map.of()));
+    void configurationFiles() {
+        ParserFuzzer.text(getClass(), FILE, ConfigException.class, text -> NodeConfigLoader.parse(text, Map.of()));
     }
 
     @Test
     void escapesAndTagsOfYaml() {
-        Fuzz.text(
+        ParserFuzzer.text(
                 getClass(),
                 "a: [\"\\U0001F600\\u00e4\\x41\", !!binary YQ==, !!int 0x1F, !!float 1_0.5e3, 1:30]\n",
                 ConfigException.class,
@@ -40,8 +42,8 @@ class ConfigFuzzTest {
     }
 
     @Test
-    void urlsOfOtherServers() {
-        Fuzz.text(
+    void serverUrls() {
+        ParserFuzzer.text(
                 getClass(),
                 "https://user:p%40ss+%@[::1]:8761/eureka/",
                 ConfigException.class,
@@ -51,7 +53,7 @@ class ConfigFuzzTest {
     /** A regular expression that restarts at each of the repeated characters would take quadratic time. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aLongUrlIsReadInOnePass() {
+    void parsesALongUrlInLinearTime() {
         assertThat(ServerUrl.parse("url", "http://a" + "/".repeat(1 << 20) + "b//")
                         .path())
                 .endsWith("/b");
@@ -61,10 +63,10 @@ class ConfigFuzzTest {
 
     @Test
     void membersInAVariable() {
-        Fuzz.text(
+        ParserFuzzer.text(
                 getClass(),
                 "n1=a:1,a:2,a:3;n2=[::1]:1,[::1]:2,[::1]:3,b_2:4",
                 ConfigException.class,
-                MembersText::fromVariable);
+                MemberListParser::fromVariable);
     }
 }

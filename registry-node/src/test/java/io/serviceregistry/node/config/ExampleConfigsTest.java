@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.serviceregistry.node.config.section.ConfigKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ class ExampleConfigsTest {
     private static final Path EXAMPLES = Path.of("..", "cluster-config");
 
     @Test
-    void annotatedReferenceNamesEveryKeyWithItsDefault() throws IOException {
+    void referenceFileListsEveryKeyWithItsDefault() throws IOException {
         JsonNode root = new YAMLMapper().readTree(Files.readString(EXAMPLES.resolve("node.yaml")));
         List<String> written = new ArrayList<>();
         root.properties()

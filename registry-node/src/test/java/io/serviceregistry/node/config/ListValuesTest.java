@@ -1,9 +1,11 @@
 package io.serviceregistry.node.config;
 
-import static io.serviceregistry.node.config.ConfigTexts.LEAST;
+import static io.serviceregistry.node.config.ConfigFixtures.MINIMAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.config.ChecksConfig.Allowance;
+import io.serviceregistry.node.config.section.EurekaConfig;
+import io.serviceregistry.node.config.section.HealthCheckConfig.RestrictedTarget;
+import io.serviceregistry.node.config.value.ListSplitter;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +17,7 @@ class ListValuesTest {
     @ValueSource(strings = {"a,010", "a, 010,", "a 010", "[a, 010]", "[\"a\",'010']"})
     void aFileAndAVariableAcceptTheSameForms(String domains) {
         assertThat(parse("dns:\n  domain: " + domains).dns().domains()).containsExactly("a", "010");
-        assertThat(NodeConfigLoader.parse(LEAST, Map.of("REGISTRY_DNS_DOMAIN", domains))
+        assertThat(NodeConfigLoader.parse(MINIMAL, Map.of("REGISTRY_DNS_DOMAIN", domains))
                         .dns()
                         .domains())
                 .containsExactly("a", "010");
@@ -26,7 +28,7 @@ class ListValuesTest {
         assertThat(parse("checks:\n  allow:\n    - loopback\n    -\n    - nodes, link-local")
                         .checks()
                         .allowed())
-                .containsExactlyInAnyOrder(Allowance.values());
+                .containsExactlyInAnyOrder(RestrictedTarget.values());
         assertThat(parse("dns: {domain: []}\neureka: {peers: []}")).isEqualTo(parse(""));
     }
 
@@ -40,11 +42,11 @@ class ListValuesTest {
 
     @Test
     void theBracketsOfAnIpv6AddressAreNotAList() {
-        assertThat(ListText.split("[fd00::1], [::1]")).containsExactly("[fd00::1]", "[::1]");
-        assertThat(ListText.split("[\"[::1]:53\", a:53]")).containsExactly("[::1]:53", "a:53");
+        assertThat(ListSplitter.split("[fd00::1], [::1]")).containsExactly("[fd00::1]", "[::1]");
+        assertThat(ListSplitter.split("[\"[::1]:53\", a:53]")).containsExactly("[::1]:53", "a:53");
     }
 
     private static NodeConfig parse(String yaml) {
-        return NodeConfigLoader.parse(LEAST + yaml, Map.of());
+        return NodeConfigLoader.parse(MINIMAL + yaml, Map.of());
     }
 }

@@ -11,12 +11,12 @@ class BomTest {
 
     @Test
     void applicationsGetTheProtobufVersionThatGeneratedTheClasses() {
-        Matcher version = Pattern.compile("<protobuf.version>([^<]+)<").matcher(Deployment.text("pom.xml"));
+        Matcher version = Pattern.compile("<protobuf.version>([^<]+)<").matcher(DeploymentFiles.text("pom.xml"));
         assertThat(version.find()).isTrue();
 
-        assertThat(Deployment.text("registry-bom/pom.xml"))
+        assertThat(DeploymentFiles.text("registry-bom/pom.xml"))
                 .containsIgnoringWhitespaces(
                         "<artifactId>protobuf-java</artifactId><version>" + version.group(1) + "</version>");
-        assertThat(Deployment.text("docs/guides/spring.md")).contains("`protobuf-java` " + version.group(1));
+        assertThat(DeploymentFiles.text("docs/guides/spring.md")).contains("`protobuf-java` " + version.group(1));
     }
 }

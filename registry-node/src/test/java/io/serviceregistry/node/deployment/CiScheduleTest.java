@@ -54,7 +54,7 @@ class CiScheduleTest {
     @BeforeEach
     void createCheckout() throws Exception {
         Path scripts = Files.createDirectory(checkout.resolve(".ci"));
-        Files.copy(Deployment.file(".ci/run"), scripts.resolve("run"));
+        Files.copy(DeploymentFiles.file(".ci/run"), scripts.resolve("run"));
         Files.writeString(scripts.resolve("lanes"), LANES);
     }
 
@@ -108,7 +108,7 @@ class CiScheduleTest {
     }
 
     @Test
-    void allRunsEveryLaneWhateverTheTimeAndAfterAFailure() throws Exception {
+    void allRunsEveryLaneRegardlessOfTimeAndFailures() throws Exception {
         Run run = run("PERCENT=200 FAILS=second bash .ci/run all");
 
         assertThat(run.exitCode()).isOne();

@@ -27,9 +27,9 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicyPort;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
-import io.serviceregistry.node.config.Member;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,35 +51,37 @@ class KubernetesManifestsTest {
             "policy/v1/PodDisruptionBudget", PodDisruptionBudget.class,
             "networking.k8s.io/v1/NetworkPolicy", NetworkPolicy.class);
 
-    private static final ObjectMapper STRICT = new ObjectMapper().setAnnotationIntrospector(new NoCatchAll());
+    private static final ObjectMapper STRICT = new ObjectMapper().setAnnotationIntrospector(new RejectUnknownFields());
 
-    private final Map<String, HasMetadata> manifests = read(Deployment.text("cluster-config/kubernetes/registry.yaml"));
+    private final Map<String, HasMetadata> manifests =
+            read(DeploymentFiles.text("cluster-config/kubernetes/registry.yaml"));
     private final Map<String, HasMetadata> patches =
-            read(Deployment.text("cluster-config/kubernetes/secure/patch.yaml"));
+            read(DeploymentFiles.text("cluster-config/kubernetes/secure/patch.yaml"));
     private final StatefulSet set = manifest("StatefulSet/registry", StatefulSet.class);
     private final PodSpec pod = set.getSpec().getTemplate().getSpec();
     private final Container container = pod.getContainers().get(0);
     private final String nodeYaml =
             manifest("ConfigMap/registry", ConfigMap.class).getData().get("node.yaml");
     private final List<NodeConfig> nodes = IntStream.range(0, set.getSpec().getReplicas())
-            .mapToObj(i -> Deployment.config(nodeYaml, set.getMetadata().getName() + "-" + i))
+            .mapToObj(i -> DeploymentFiles.config(nodeYaml, set.getMetadata().getName() + "-" + i))
             .toList();
 
     @Test
-    void aFieldThatKubernetesDoesNotKnowIsRefusedHere() {
-        String slip = "{apiVersion: v1, kind: Service, metadata: {name: s}, spec: {publishNotReadyAdresses: true}}";
+    void theParserRejectsUnknownFields() {
+        String misspelled =
+                "{apiVersion: v1, kind: Service, metadata: {name: s}, spec: {publishNotReadyAdresses: true}}";
 
-        assertThatThrownBy(() -> read(slip)).hasRootCauseInstanceOf(JsonMappingException.class);
+        assertThatThrownBy(() -> read(misspelled)).hasRootCauseInstanceOf(JsonMappingException.class);
     }
 
     @Test
-    void membersAreThePodsByTheirStableNames() {
+    void membersUseTheStableDnsNamesOfThePods() {
         String domain =
                 "." + set.getSpec().getServiceName() + "." + set.getMetadata().getNamespace() + ".svc";
 
         assertThat(nodes.get(0).cluster().members()).hasSameSizeAs(nodes);
         assertThat(nodes).allSatisfy(node -> {
-            Member self = node.self();
+            ClusterMember self = node.self();
             assertThat(List.of(
                             self.grpc(), self.peer(), self.raft(), self.http().orElseThrow()))
                     .allSatisfy(address -> assertThat(address.host()).isEqualTo(self.id() + domain));
@@ -89,7 +91,7 @@ class KubernetesManifestsTest {
     }
 
     @Test
-    void portsAreThoseOfTheConfiguration() {
+    void portsMatchTheConfiguration() {
         Map<String, Integer> ports = container.getPorts().stream()
                 .collect(Collectors.toMap(ContainerPort::getName, ContainerPort::getContainerPort));
 
@@ -107,7 +109,7 @@ class KubernetesManifestsTest {
     }
 
     @Test
-    void namesArePublishedBeforeNodesAreReadyAndNoneWaitsForAnother() {
+    void podsStartInParallelAndResolveBeforeTheyAreReady() {
         Service headless = manifest("Service/" + set.getSpec().getServiceName(), Service.class);
 
         assertThat(headless.getSpec().getClusterIP()).isEqualTo("None");
@@ -118,7 +120,7 @@ class KubernetesManifestsTest {
     }
 
     @Test
-    void onlyReadinessDependsOnTheOthers() {
+    void onlyTheReadinessProbeDependsOnOtherNodes() {
         assertThat(container.getReadinessProbe().getHttpGet().getPath()).isEqualTo("/readyz");
         assertThat(List.of(container.getLivenessProbe(), container.getStartupProbe()))
                 .extracting(probe -> probe.getHttpGet().getPath())
@@ -146,21 +148,21 @@ class KubernetesManifestsTest {
     }
 
     @Test
-    void aNodeHasTheTimeThatItNeedsToStop() {
+    void theGracePeriodCoversTheShutdown() {
         assertThat(Duration.ofSeconds(pod.getTerminationGracePeriodSeconds()))
                 .isGreaterThanOrEqualTo(
-                        Deployment.longestStop(nodes.get(0).stop()).plus(servesOn()));
+                        DeploymentFiles.longestStop(nodes.get(0).stop()).plus(preStopDelay()));
     }
 
     /**
      * Kubernetes removes endpoints concurrently with stopping the pod, so the node must keep serving clients that are still routed to it.
      */
     @Test
-    void aNodeServesOnUntilCallersHaveHeardThatItGoes() {
-        assertThat(servesOn()).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
+    void aNodeKeepsServingUntilItsEndpointIsRemoved() {
+        assertThat(preStopDelay()).isGreaterThanOrEqualTo(Duration.ofSeconds(5));
     }
 
-    private Duration servesOn() {
+    private Duration preStopDelay() {
         List<String> command = container.getLifecycle().getPreStop().getExec().getCommand();
         assertThat(command).hasSize(2).startsWith("sleep");
         return Duration.ofSeconds(Long.parseLong(command.get(1)));
@@ -168,14 +170,14 @@ class KubernetesManifestsTest {
 
     /** Only CSI drivers support ReadWriteOncePod, so a claim with that mode would never bind to a local volume. */
     @Test
-    void anyKindOfVolumeWillDo() {
+    void theVolumeClaimWorksWithAnyVolumeType() {
         assertThat(set.getSpec().getVolumeClaimTemplates())
                 .singleElement()
                 .satisfies(claim -> assertThat(claim.getSpec().getAccessModes()).containsExactly("ReadWriteOnce"));
     }
 
     @Test
-    void oneNodeAtATimeIsTakenAway() {
+    void atMostOneNodeIsDisruptedAtATime() {
         PodDisruptionBudget budget = manifest("PodDisruptionBudget/registry", PodDisruptionBudget.class);
 
         assertThat(budget.getSpec().getMaxUnavailable().getIntVal()).isEqualTo(1);
@@ -186,7 +188,7 @@ class KubernetesManifestsTest {
     }
 
     @Test
-    void onlyNodesReachWhereTheLogIsWritten() {
+    void onlyNodesCanReachTheRaftAndPeerPorts() {
         NetworkPolicy policy = manifest("NetworkPolicy/registry", NetworkPolicy.class);
 
         assertThat(policy.getSpec().getPodSelector()).isEqualTo(set.getSpec().getSelector());
@@ -232,10 +234,10 @@ class KubernetesManifestsTest {
     }
 
     @Test
-    void theOverlayPatchesWhatIsThereAndProbesByHttps() {
+    void theOverlayPatchesExistingResourcesAndProbesOverHttps() {
         Container patched = securePod().getContainers().get(0);
 
-        assertThat(Deployment.text("cluster-config/kubernetes/kustomization.yaml"))
+        assertThat(DeploymentFiles.text("cluster-config/kubernetes/kustomization.yaml"))
                 .contains("[registry.yaml]", "path: secure/patch.yaml");
         assertThat(manifests.keySet()).containsAll(patches.keySet());
         assertThat(patched.getName()).isEqualTo(container.getName());
@@ -245,7 +247,7 @@ class KubernetesManifestsTest {
     }
 
     @Test
-    void withTheOverlayEachNodeFindsItsSecretsWhereRenewalsArrive() {
+    void theOverlayMountsSecretsSoThatRotationsPropagate() {
         VolumeMount mount = securePod().getContainers().get(0).getVolumeMounts().get(0);
         Volume volume = securePod().getVolumes().get(0);
         Map<Path, String> files = new HashMap<>();
@@ -264,7 +266,7 @@ class KubernetesManifestsTest {
         assertThat(pod.getSecurityContext().getFsGroup()).isNotNull();
         assertThat(nodes)
                 .extracting(node -> node.self().id())
-                .allSatisfy(id -> assertThat(Deployment.secretsOfClosed(secureNode(id)))
+                .allSatisfy(id -> assertThat(DeploymentFiles.secretFiles(secureNode(id)))
                         .map(files::get)
                         .containsExactly(id + " node.pem", id + " node.key", id + " ca.pem", "operators operators"));
     }
@@ -333,7 +335,7 @@ class KubernetesManifestsTest {
     }
 
     /** Makes unknown fields an error, to detect typos. The Kubernetes model classes would otherwise accept them silently. */
-    private static final class NoCatchAll extends JacksonAnnotationIntrospector {
+    private static final class RejectUnknownFields extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 
         @Override

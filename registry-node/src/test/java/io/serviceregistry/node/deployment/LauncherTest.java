@@ -65,7 +65,7 @@ class LauncherTest {
                 "-XX:MaxGCPauseMillis=20 -XX:MinHeapFreeRatio=60 | MaxGCPauseMillis=20 MinHeapFreeRatio=60",
                 "@options | UseParallelGC=true"
             })
-    void aRealJvmTakesTheDefaultsAndTheUsersOverrides(String options, String expected) throws Exception {
+    void aRealJvmAcceptsTheDefaultsAndTheUsersOverrides(String options, String expected) throws Exception {
         String flags = run("""
             printf '# -XX:+UseG1GC\\n-XX:+UseParallelGC' >options
             JAVA_HOME=$REAL_JAVA REGISTRY_CLASS_ARCHIVE=off JDK_JAVA_OPTIONS='%s -XX:+PrintFlagsFinal' bin/registry-node 2>&1 \\
@@ -112,7 +112,8 @@ class LauncherTest {
         environment.clear();
         environment.put("PATH", root.resolve("jdk/bin") + ":" + System.getenv("PATH"));
         environment.put("HOME", root.toString());
-        environment.put("BIN", Deployment.file("registry-node/bin").toRealPath().toString());
+        environment.put(
+                "BIN", DeploymentFiles.file("registry-node/bin").toRealPath().toString());
         environment.put("REAL_JAVA", System.getProperty("java.home"));
         Process process = bash.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -28,13 +28,13 @@ class SbomClusterTest {
     private static final Map<Path, JsonNode> BY_JAR = new LinkedHashMap<>();
 
     @BeforeAll
-    static void make() throws Exception {
+    static void generateSbom() throws Exception {
         Process sbom = new ProcessBuilder("bash", "-c", "../cluster-config/packages/sbom 1 " + LIB + "/*.jar")
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(sbom.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(sbom.waitFor()).as(said).isZero();
-        for (JsonNode each : new ObjectMapper().readTree(said).get("components")) {
+        String output = new String(sbom.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(sbom.waitFor()).as(output).isZero();
+        for (JsonNode each : new ObjectMapper().readTree(output).get("components")) {
             BY_JAR.put(
                     LIB.resolve(each.get("name").asText() + "-"
                             + each.get("version").asText() + ".jar"),
@@ -43,7 +43,7 @@ class SbomClusterTest {
     }
 
     @Test
-    void everyJarIsThereWithItsHashAndUnderTheNameThatMavenKnows() throws IOException {
+    void listsEveryJarWithItsHashAndMavenCoordinates() throws IOException {
         try (Stream<Path> jars = Files.list(LIB)) {
             assertThat(jars).containsExactlyInAnyOrderElementsOf(BY_JAR.keySet());
         }
@@ -61,7 +61,7 @@ class SbomClusterTest {
 
     /** Fails after a jar with shaded dependencies is upgraded, until sbom-shaded.txt lists its new content. */
     @Test
-    void whatAJarShowsOfItsInsideIsNamed() {
+    void listsTheShadedComponentsOfEveryJar() {
         assertThat(BY_JAR.keySet()).allSatisfy(jar -> {
             JsonNode component = Objects.requireNonNull(BY_JAR.get(jar));
             try (ZipFile zip = new ZipFile(jar.toFile())) {
@@ -84,14 +84,14 @@ class SbomClusterTest {
     }
 
     @Test
-    void grpcAndProtobufInsideRatisHaveTheVersionsThatItWasBuiltOf() throws IOException {
+    void listsTheGrpcAndProtobufVersionsShadedInRatis() throws IOException {
         Map.Entry<Path, JsonNode> ratis = named("ratis-thirdparty-misc");
         try (ZipFile zip = new ZipFile(ratis.getKey().toFile())) {
-            String builtOf = new String(
+            String dependencies = new String(
                     zip.getInputStream(zip.getEntry("META-INF/DEPENDENCIES")).readAllBytes(), StandardCharsets.UTF_8);
 
             assertThat(Pattern.compile("(io.grpc|com.google.protobuf):(\\S+):jar:(\\S+)")
-                            .matcher(builtOf)
+                            .matcher(dependencies)
                             .results()
                             .map(found -> "pkg:maven/" + found.group(1) + "/" + found.group(2) + "@" + found.group(3)))
                     .isNotEmpty()
@@ -100,7 +100,7 @@ class SbomClusterTest {
     }
 
     @Test
-    void everyPackageThatArmeriaShadesIsNamed() throws IOException {
+    void listsEveryPackageThatArmeriaShades() throws IOException {
         Map.Entry<Path, JsonNode> armeria = named("armeria");
         try (ZipFile zip = new ZipFile(armeria.getKey().toFile())) {
             Pattern shaded = Pattern.compile("/shaded/(\\w+)/");
@@ -115,8 +115,8 @@ class SbomClusterTest {
     }
 
     @Test
-    void theLibraryOfThePagesHasTheVersionOfTheBuild() {
-        assertThat(Deployment.text("pom.xml"))
+    void listsThePreactVersionOfTheBuild() {
+        assertThat(DeploymentFiles.text("pom.xml"))
                 .contains("<preact.version>"
                         + named("registry-node")
                                 .getValue()

@@ -24,7 +24,7 @@ class SchemaFilesTest {
     private static final Pattern IMPORT = Pattern.compile("(?m)^import (?:public )?\"(.+)\";");
 
     @Test
-    void everythingThatThePublicSchemaImportsIsThere() throws Exception {
+    void everyImportOfThePublicSchemaExists() throws Exception {
         Deque<String> toRead = new ArrayDeque<>(List.of(
                 "registry/v1/registration.proto",
                 "registry/v1/discovery.proto",
@@ -48,7 +48,7 @@ class SchemaFilesTest {
 
     /** The vendored .proto files must equal those in the library that the build uses. */
     @Test
-    void filesOfOthersAreAsTheyWereMade() throws Exception {
+    void thirdPartyFilesAreUnmodified() throws Exception {
         for (String name : List.of("google/api/annotations.proto", "google/api/http.proto")) {
             assertThat(Files.readString(THIRD_PARTY.resolve(name))).isEqualTo(fromLibrary(name));
         }

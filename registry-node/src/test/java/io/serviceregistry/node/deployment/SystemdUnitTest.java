@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that the systemd units match the programs that they start. */
 class SystemdUnitTest {
-    private final String unit = Deployment.text("cluster-config/systemd/service-registry@.service");
+    private final String unit = DeploymentFiles.text("cluster-config/systemd/service-registry@.service");
 
     @Test
-    void aNodeIsStartedAgainUnlessAnOperatorHasToAct() {
-        List<String> leftAlone = Stream.of(
+    void restartsANodeUnlessAnOperatorMustAct() {
+        List<String> notRestarted = Stream.of(
                         ExitCode.USAGE,
                         ExitCode.CONFIG,
                         ExitCode.DATA_DIRECTORY,
@@ -32,26 +32,26 @@ class SystemdUnitTest {
                 .toList();
 
         assertThat(value("Restart")).isEqualTo("on-failure");
-        assertThat(Arrays.asList(value("RestartPreventExitStatus").split(" "))).isEqualTo(leftAlone);
+        assertThat(Arrays.asList(value("RestartPreventExitStatus").split(" "))).isEqualTo(notRestarted);
     }
 
     @Test
-    void aNodeHasTheTimeThatItNeedsToStop() {
+    void theStopTimeoutCoversTheShutdown() {
         assertThat(Duration.ofSeconds(Long.parseLong(value("TimeoutStopSec"))))
-                .isGreaterThanOrEqualTo(Deployment.longestStop(config().stop()));
+                .isGreaterThanOrEqualTo(DeploymentFiles.longestStop(config().stop()));
     }
 
     @Test
-    void theProgramAndItsVariablesAreThere() {
+    void startsTheLauncherWithTheRightEnvironment() {
         assertThat(value("ExecStart")).endsWith("/bin/registry-node --config /etc/service-registry/node.yaml");
-        assertThat(Deployment.text("registry-node/bin/registry-node")).contains(" " + Main.class.getName() + " ");
+        assertThat(DeploymentFiles.text("registry-node/bin/registry-node")).contains(" " + Main.class.getName() + " ");
         assertThat(config().node().id()).isEqualTo("n2");
         assertThat(config().node().dataDir()).hasToString("/var/lib/service-registry/n2/data");
     }
 
     @Test
-    void nothingOfTheDropInKeepsAServiceFromStarting() {
-        assertThat(Deployment.text("cluster-config/systemd/register.conf").lines())
+    void theDropInCannotPreventAServiceFromStarting() {
+        assertThat(DeploymentFiles.text("cluster-config/systemd/register.conf").lines())
                 .filteredOn(line -> line.matches("\\w+=.*"))
                 .isNotEmpty()
                 .allMatch(line -> line.matches("\\w+=-.*"));
@@ -59,7 +59,7 @@ class SystemdUnitTest {
 
     @Test
     void aRestartOfTheAgentKeepsItsLeasesAndItsState() {
-        assertThat(Deployment.text("cluster-config/systemd/service-registry-agent.service"))
+        assertThat(DeploymentFiles.text("cluster-config/systemd/service-registry-agent.service"))
                 .contains("\nRestartKillSignal=SIGUSR1\n", "\nRuntimeDirectoryPreserve=restart\n")
                 .contains("\nRuntimeDirectory=service-registry-agent\n", "--state-file %t/service-registry-agent/");
     }
@@ -67,7 +67,7 @@ class SystemdUnitTest {
     /** One example file serves all Java releases, so its options must work on the current JVM. */
     @Test
     void javaStartsWithTheOptionsOfTheExample() throws Exception {
-        String options = Deployment.text("cluster-config/systemd/node.env")
+        String options = DeploymentFiles.text("cluster-config/systemd/node.env")
                 .lines()
                 .filter(line -> line.startsWith("# JDK_JAVA_OPTIONS="))
                 .findFirst()
@@ -77,15 +77,15 @@ class SystemdUnitTest {
         java.environment().put("JDK_JAVA_OPTIONS", options);
         Process process = java.redirectErrorStream(true).start();
 
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
     }
 
     /** Returns an example configuration with the unit's environment variables applied for instance n2. */
     private NodeConfig config() {
         String environment = value("Environment").replace("%S", "/var/lib").replace("%i", "n2");
         return NodeConfigLoader.load(
-                Deployment.file("cluster-config/three-nodes/n1.yaml"),
+                DeploymentFiles.file("cluster-config/three-nodes/n1.yaml"),
                 Stream.of(environment.split(" "))
                         .map(variable -> variable.split("=", 2))
                         .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));

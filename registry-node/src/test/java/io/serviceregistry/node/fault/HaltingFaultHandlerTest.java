@@ -18,7 +18,7 @@ class HaltingFaultHandlerTest {
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
 
     @Test
-    void itSaysWhatAndWhyAndHowItEndsInOneLine() {
+    void printsMessageCausesAndExitCodeInOneLine() {
         handler(errors)
                 .onFault(
                         FaultKind.DISK_FAILED,
@@ -33,7 +33,7 @@ class HaltingFaultHandlerTest {
     }
 
     @Test
-    void theFirstFaultCounts() {
+    void reportsOnlyTheFirstError() {
         HaltingFaultHandler handler = handler(errors);
         handler.onFault(FaultKind.DISK_FAILED, "the disk is full", null);
         handler.onFault(FaultKind.BROKEN_INVARIANT, "what followed", null);
@@ -44,7 +44,7 @@ class HaltingFaultHandlerTest {
     }
 
     @Test
-    void itEndsThoughItCannotSpeak() throws InterruptedException {
+    void haltsEvenIfStandardErrorBlocks() throws InterruptedException {
         CountDownLatch never = new CountDownLatch(1);
         HaltingFaultHandler handler = handler(Duration.ofMillis(50), new OutputStream() {
             @Override
@@ -64,7 +64,7 @@ class HaltingFaultHandlerTest {
     }
 
     @Test
-    void itEndsThoughSpeakingFails() {
+    void haltsEvenIfReportingThrows() {
         HaltingFaultHandler handler = handler(new OutputStream() {
             @Override
             public void write(int octet) {
@@ -77,9 +77,9 @@ class HaltingFaultHandlerTest {
     }
 
     @Test
-    void aCauseThatIsSaidAgainIsSaidOnce() {
+    void omitsACauseThatItsWrapperRepeats() {
         Throwable cause = new IllegalStateException("full");
-        assertThat(FaultReport.line("cannot write", new RuntimeException(cause)))
+        assertThat(FaultMessage.format("cannot write", new RuntimeException(cause)))
                 .isEqualTo("cannot write: java.lang.RuntimeException: java.lang.IllegalStateException: full");
     }
 
@@ -88,8 +88,8 @@ class HaltingFaultHandlerTest {
         return handler(Duration.ofDays(1), standardError);
     }
 
-    private HaltingFaultHandler handler(Duration lastWords, OutputStream standardError) {
+    private HaltingFaultHandler handler(Duration reportTimeout, OutputStream standardError) {
         return new HaltingFaultHandler(
-                kind -> kind == FaultKind.DISK_FAILED ? 72 : 70, standardError, lastWords, halts::add);
+                kind -> kind == FaultKind.DISK_FAILED ? 72 : 70, standardError, reportTimeout, halts::add);
     }
 }

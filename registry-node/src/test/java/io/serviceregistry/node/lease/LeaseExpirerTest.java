@@ -16,8 +16,8 @@ import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.LeaseRef;
 import io.serviceregistry.node.core.model.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.testkit.ManualCommands;
 import io.serviceregistry.node.testkit.ManualReplicator;
+import io.serviceregistry.node.testkit.WriteFixtures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 class LeaseExpirerTest {
-    private static final long STEP_MILLIS = ExpiryIndex.SLOT_MILLIS;
+    private static final long STEP_MILLIS = LeaseExpiryIndex.SLOT_MILLIS;
     private static final long TTL = 20 * STEP_MILLIS; // above the minimum TTL of one second
 
     private final ManualReplicator log = new ManualReplicator();
@@ -40,30 +40,30 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void lapsesASilentLeaseAndThenRemovesIt() {
-        begin();
+    void expiresAnUnrenewedLeaseAndThenRemovesIt() {
+        startTerm();
         register("i-1", 2 * TTL);
 
-        assertThat(liveUntilNothingIsLeft()).containsExactly("lapsed at " + TTL, "removed at " + 3 * TTL);
-        stepUntil(nowMillis + LeaseExpirer.LOOK_AGAIN_MILLIS + STEP_MILLIS);
-        assertThat(expirer.planned()).as("ended leases leave the index").isZero();
+        assertThat(runUntilNoLeaseIsLeft()).containsExactly("lapsed at " + TTL, "removed at " + 3 * TTL);
+        stepUntil(nowMillis + LeaseExpirer.RETRY_MILLIS + STEP_MILLIS);
+        assertThat(expirer.scheduledChecks()).as("ended leases leave the index").isZero();
     }
 
     @Test
-    void looksAtARenewedLeaseAgainAtItsNewDeadline() {
-        begin();
+    void rechecksARenewedLeaseAtItsNewDeadline() {
+        startTerm();
         register("i-1", 0);
         stepUntil(TTL - STEP_MILLIS);
         apply(new RenewLeases(new long[] {1}));
         stepUntil(TTL + 8 * STEP_MILLIS);
         assertThat(leases()).isEqualTo(1);
 
-        assertThat(liveUntilNothingIsLeft()).containsExactly("removed at " + (2 * TTL - STEP_MILLIS));
+        assertThat(runUntilNoLeaseIsLeft()).containsExactly("removed at " + (2 * TTL - STEP_MILLIS));
     }
 
     @Test
-    void namesTheRenewalItSaw() {
-        begin();
+    void includesTheObservedRenewalCountInTheExpiry() {
+        startTerm();
         register("i-1", 0);
         apply(new RenewLeases(new long[] {1}));
         apply(new RenewLeases(new long[] {1}));
@@ -73,28 +73,28 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void looksAgainASecondLaterWhenWhatItProposedDidNotHappen() {
-        begin();
+    void proposesAnUnappliedExpiryAgainAfterASecond() {
+        startTerm();
         register("i-1", 0);
         nowMillis = TTL;
         assertThat(due()).hasSize(1);
         assertThat(due()).isEmpty();
 
-        nowMillis += LeaseExpirer.LOOK_AGAIN_MILLIS + STEP_MILLIS;
+        nowMillis += LeaseExpirer.RETRY_MILLIS + STEP_MILLIS;
 
         assertThat(due()).hasSize(1);
     }
 
     @Test
-    void knowsTheLeasesThatWereThereBeforeItsTerm() {
+    void indexesLeasesFromBeforeItsTerm() {
         register("i-1", 0);
-        begin();
+        startTerm();
 
-        assertThat(liveUntilNothingIsLeft()).containsExactly("removed at " + TTL);
+        assertThat(runUntilNoLeaseIsLeft()).containsExactly("removed at " + TTL);
     }
 
     @Test
-    void losesNoLeaseGrantedWhileTheTermBegins() {
+    void missesNoLeaseGrantedWhileTheTermStarts() {
         CatalogView before = log.views().current();
         // One lease is granted just before the expirer gets its first view, and one just after.
         expirer.beginTerm(1, () -> {
@@ -104,25 +104,25 @@ class LeaseExpirerTest {
         register("i-2", 0);
         // The proposer thread still has the older view, although the changes have already been reported.
         nowMillis = STEP_MILLIS;
-        assertThat(expirer.due(before, nowMillis)).isEmpty();
+        assertThat(expirer.dueCommands(before, nowMillis)).isEmpty();
 
-        liveUntilNothingIsLeft();
+        runUntilNoLeaseIsLeft();
 
         assertThat(leases()).isZero();
     }
 
     @Test
     void ignoresLeasesWithoutTtl() {
-        begin();
-        apply(ManualCommands.register("i-1", InstanceSpec.NO_TTL, 0));
+        startTerm();
+        apply(WriteFixtures.register("i-1", InstanceSpec.NO_TTL, 0));
         due();
 
-        assertThat(expirer.planned()).isZero();
+        assertThat(expirer.scheduledChecks()).isZero();
     }
 
     @Test
-    void aRevivedLeaseLapsesAgainOnTimeHoweverLongRemovalWouldTake() {
-        begin();
+    void aRevivedLeaseExpiresAgainOnTimeDespiteALongRemovalDelay() {
+        startTerm();
         register("i-1", 1_000 * TTL);
         stepUntil(3 * TTL);
         assertThat(lapsed()).isEqualTo(1);
@@ -135,8 +135,8 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void doesNotGrowByRepeatedRevival() {
-        begin();
+    void repeatedRevivalDoesNotGrowTheIndex() {
+        startTerm();
         register("i-1", InstanceSpec.NEVER_REMOVE);
         for (int i = 1; i <= 50; i++) {
             stepUntil(2 * i * TTL);
@@ -144,41 +144,41 @@ class LeaseExpirerTest {
             apply(new RenewLeases(new long[] {1}));
         }
 
-        assertThat(expirer.planned()).isEqualTo(1);
+        assertThat(expirer.scheduledChecks()).isEqualTo(1);
     }
 
     @Test
-    void forgetsWhatEndsByItselfWithinATtl() {
-        begin();
+    void dropsReplacedAndDeregisteredLeasesWithinATtl() {
+        startTerm();
         for (int i = 0; i < 100; i++) {
             register("i-1", 0); // each registration replaces the previous lease
         }
         apply(new DeregisterInstance(InstanceKey.of("default", "pay", "i-1"), 0));
         stepUntil(nowMillis + TTL + STEP_MILLIS);
 
-        assertThat(expirer.planned()).isZero();
+        assertThat(expirer.scheduledChecks()).isZero();
     }
 
     @Test
-    void keepsNothingWhileItDoesNotLead() {
-        begin();
+    void indexesNothingOnAFollower() {
+        startTerm();
         register("i-1", 0);
         due();
 
         expirer.endTerm();
         register("i-2", 0);
 
-        assertThat(expirer.planned()).isZero();
-        begin();
-        liveUntilNothingIsLeft();
+        assertThat(expirer.scheduledChecks()).isZero();
+        startTerm();
+        runUntilNoLeaseIsLeft();
         assertThat(leases()).isZero();
     }
 
     @Test
-    void takesWhatDiesAtOnceOneCommandAtATime() {
-        begin();
+    void splitsAMassExpiryIntoBoundedCommands() {
+        startTerm();
         for (int i = 0; i < 2_500; i++) {
-            log.apply(0, ManualCommands.register("i-" + i, TTL, 0));
+            log.apply(0, WriteFixtures.register("i-" + i, TTL, 0));
         }
         nowMillis = TTL;
 
@@ -193,10 +193,10 @@ class LeaseExpirerTest {
     }
 
     @Test
-    void hasNoMoreOnceItDoesNotLead() {
-        begin();
+    void hasNoBacklogAfterLosingLeadership() {
+        startTerm();
         for (int i = 0; i < 1_500; i++) {
-            log.apply(0, ManualCommands.register("i-" + i, TTL, 0));
+            log.apply(0, WriteFixtures.register("i-" + i, TTL, 0));
         }
         nowMillis = TTL;
         due();
@@ -208,11 +208,11 @@ class LeaseExpirerTest {
     }
 
     @Nested
-    class AHeldService {
+    class UnderSelfPreservation {
         @Test
-        void losesItsLapsedInstancesWithinATtlOfItsRelease() {
+        void removesExpiredInstancesWithinATtlOfTheRelease() {
             apply(new AdoptSettings(new ClusterSettings(0, 600_000, 1_000, 1_000, 1_000, 50, 5, 600_000)));
-            begin();
+            startTerm();
             for (int i = 0; i < 6; i++) {
                 register("i-" + i, STEP_MILLIS);
             }
@@ -226,49 +226,49 @@ class LeaseExpirerTest {
         }
 
         @Test
-        void losesThemRightAfterItsHoldHasLastedAsLongAsItMay() {
-            long hold = 9 * LeaseExpirer.LOOK_AT_HELD_MILLIS / 2;
+        void removesExpiredInstancesRightAfterTheMaximumDuration() {
+            long hold = 9 * LeaseExpirer.PRESERVED_POLL_MILLIS / 2;
             apply(new AdoptSettings(new ClusterSettings(0, 600_000, 1_000, 1_000, 1_000, 50, 5, hold)));
-            begin();
+            startTerm();
             for (int i = 0; i < 6; i++) {
-                apply(ManualCommands.register("i-" + i, 100 * TTL, STEP_MILLIS));
+                apply(WriteFixtures.register("i-" + i, 100 * TTL, STEP_MILLIS));
             }
             stepUntil(100 * TTL + hold);
             assertThat(lapsed()).as("held").isEqualTo(6);
 
-            stepUntil(100 * TTL + hold + DueEnder.LOOK_EVERY_MILLIS);
+            stepUntil(100 * TTL + hold + TimedStateExpirer.POLL_MILLIS);
             apply(new EndDue(1));
-            stepUntil(100 * TTL + hold + LeaseExpirer.HOLD_ENDED_MILLIS + 2 * STEP_MILLIS);
+            stepUntil(100 * TTL + hold + LeaseExpirer.PRESERVATION_SLACK_MILLIS + 2 * STEP_MILLIS);
 
             assertThat(leases()).isZero();
         }
 
         @Test
-        void losesThemWithinSecondsHoweverLongItsTtl() {
+        void removesExpiredInstancesSoonAfterTheReleaseDespiteALongTtl() {
             apply(new AdoptSettings(new ClusterSettings(0, 600_000, 1_000, 1_000, 1_000, 50, 5, 600_000)));
-            begin();
+            startTerm();
             for (int i = 0; i < 6; i++) {
-                apply(ManualCommands.register("i-" + i, 100 * TTL, STEP_MILLIS));
+                apply(WriteFixtures.register("i-" + i, 100 * TTL, STEP_MILLIS));
             }
             stepUntil(101 * TTL);
             assertThat(lapsed()).as("held").isEqualTo(6);
 
             apply(new ReleaseHold(new ServiceKey("default", "pay")));
-            stepUntil(101 * TTL + LeaseExpirer.LOOK_AT_HELD_MILLIS + 2 * STEP_MILLIS);
+            stepUntil(101 * TTL + LeaseExpirer.PRESERVED_POLL_MILLIS + 2 * STEP_MILLIS);
 
             assertThat(leases()).isZero();
         }
     }
 
     @Test
-    void anIndexKeptCurrentProposesWhatARebuiltOneProposes() {
+    void anIncrementalIndexProposesTheSameAsARebuiltOne() {
         for (int seed = 1; seed <= 20; seed++) {
-            new LeaseExpirerTest().keptCurrentEqualsRebuilt(new SplittableRandom(seed), "seed " + seed);
+            new LeaseExpirerTest().compareWithRebuiltIndex(new SplittableRandom(seed), "seed " + seed);
         }
     }
 
-    private void keptCurrentEqualsRebuilt(SplittableRandom random, String seed) {
-        begin();
+    private void compareWithRebuiltIndex(SplittableRandom random, String seed) {
+        startTerm();
         long[] removals = {0, 20 * STEP_MILLIS, 200 * STEP_MILLIS, InstanceSpec.NEVER_REMOVE};
         long leaseIds = 0;
         for (int step = 0; step < 600; step++) {
@@ -278,7 +278,7 @@ class LeaseExpirerTest {
                 if (random.nextInt(8) == 0) {
                     leaseIds++;
                     long ttl = STEP_MILLIS * (16 + random.nextInt(40));
-                    apply(ManualCommands.register(instance, ttl, removals[random.nextInt(removals.length)]));
+                    apply(WriteFixtures.register(instance, ttl, removals[random.nextInt(removals.length)]));
                 } else if (random.nextInt(12) == 0) {
                     apply(new DeregisterInstance(InstanceKey.of("default", "pay", instance), 0));
                 } else {
@@ -290,9 +290,9 @@ class LeaseExpirerTest {
             List<Command> due = due();
             assertThat(refs(due))
                     .as("%s, step %d", seed, step)
-                    .isEqualTo(refs(rebuilt.due(log.views().current(), nowMillis)));
+                    .isEqualTo(refs(rebuilt.dueCommands(log.views().current(), nowMillis)));
             due.forEach(this::apply);
-            assertThat(expirer.planned()).as("%s, step %d", seed, step).isLessThan(200);
+            assertThat(expirer.scheduledChecks()).as("%s, step %d", seed, step).isLessThan(200);
         }
     }
 
@@ -302,12 +302,12 @@ class LeaseExpirerTest {
         return refs;
     }
 
-    private void begin() {
+    private void startTerm() {
         expirer.beginTerm(1, log.views()::current);
     }
 
     private void register(String instanceId, long removeAfterMillis) {
-        apply(ManualCommands.register(instanceId, TTL, removeAfterMillis));
+        apply(WriteFixtures.register(instanceId, TTL, removeAfterMillis));
     }
 
     private void apply(Command command) {
@@ -315,24 +315,24 @@ class LeaseExpirerTest {
     }
 
     private List<Command> due() {
-        return expirer.due(log.views().current(), nowMillis);
+        return expirer.dueCommands(log.views().current(), nowMillis);
     }
 
     /** Runs the leader until no lease is left, and returns the expiries and removals with their times. */
-    private List<String> liveUntilNothingIsLeft() {
-        List<String> story = new ArrayList<>();
+    private List<String> runUntilNoLeaseIsLeft() {
+        List<String> events = new ArrayList<>();
         while (leases() > 0 && nowMillis < 100 * TTL) {
             long leasesBefore = leases();
             long lapsedBefore = lapsed();
             step();
             if (leases() < leasesBefore) {
-                story.add("removed at " + nowMillis);
+                events.add("removed at " + nowMillis);
             } else if (lapsed() > lapsedBefore) {
-                story.add("lapsed at " + nowMillis);
+                events.add("lapsed at " + nowMillis);
             }
         }
         step();
-        return story;
+        return events;
     }
 
     private void stepUntil(long untilMillis) {

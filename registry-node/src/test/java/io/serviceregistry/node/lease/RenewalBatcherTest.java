@@ -3,16 +3,16 @@ package io.serviceregistry.node.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandOutcome.Renewed;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Outcome;
-import io.serviceregistry.node.core.command.Outcome.Renewed;
-import io.serviceregistry.node.core.command.Position;
 import io.serviceregistry.node.core.command.RenewLeases;
-import io.serviceregistry.node.core.command.Result;
-import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
-import io.serviceregistry.node.replication.Writes;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.write.CommandSubmitter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ class RenewalBatcherTest {
     private final RenewalBatcher batcher = new RenewalBatcher(writes);
 
     @Test
-    void writesOneCommandATickForAllThatArrived() {
+    void batchesAllRenewalsIntoOneCommandPerTick() {
         batcher.renew(new long[] {3, 9});
         batcher.renew(new long[] {1, 3, 7});
         assertThat(writes.commands).isEmpty();
@@ -48,9 +48,9 @@ class RenewalBatcherTest {
     }
 
     @Test
-    void tellsEachCallerAboutItsOwnLeasesOnly() {
-        CompletableFuture<Result> first = batcher.renew(new long[] {1, 2, 3});
-        CompletableFuture<Result> second = batcher.renew(new long[] {3, 4, 5});
+    void returnsToEachCallerOnlyItsOwnLeases() {
+        CompletableFuture<CommandResult> first = batcher.renew(new long[] {1, 2, 3});
+        CompletableFuture<CommandResult> second = batcher.renew(new long[] {3, 4, 5});
         batcher.tick();
 
         writes.complete(0, new Renewed(List.of(2L), List.of(3L), List.of(5L)));
@@ -61,9 +61,9 @@ class RenewalBatcherTest {
     }
 
     @Test
-    void tellsEveryCallerOfAFailure() {
-        CompletableFuture<Result> first = batcher.renew(new long[] {1});
-        CompletableFuture<Result> second = batcher.renew(new long[] {2});
+    void propagatesAFailureToEveryCaller() {
+        CompletableFuture<CommandResult> first = batcher.renew(new long[] {1});
+        CompletableFuture<CommandResult> second = batcher.renew(new long[] {2});
         batcher.tick();
 
         writes.outcomes.get(0).completeExceptionally(new NotProposedException(Reason.NO_LEADER));
@@ -73,8 +73,8 @@ class RenewalBatcherTest {
     }
 
     @Test
-    void splitsAMultitudeIntoCommandsOfBoundedSize() {
-        List<CompletableFuture<Result>> renewals = new ArrayList<>();
+    void splitsALargeBatchIntoCommandsOfBoundedSize() {
+        List<CompletableFuture<CommandResult>> renewals = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             renewals.add(batcher.renew(
                     LongStream.range(i * 60_000L, (i + 1) * 60_000L).toArray()));
@@ -92,7 +92,7 @@ class RenewalBatcherTest {
     }
 
     @Test
-    void refusesACallThatNoCommandHoldsAndServesTheOthers() {
+    void rejectsAnOversizedCallAndServesTheOthers() {
         assertThatThrownBy(() -> batcher.renew(
                         LongStream.rangeClosed(0, RenewLeases.MAX_LEASES).toArray()))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -105,12 +105,12 @@ class RenewalBatcherTest {
     }
 
     @Test
-    void shedsWhatIsMoreThanATickCanHold() {
+    void rejectsRenewalsBeyondTheQueueLimit() {
         for (int i = 0; i < 10; i++) {
             batcher.renew(LongStream.range(0, 100_000).toArray());
         }
 
-        CompletableFuture<Result> shed = batcher.renew(new long[] {1});
+        CompletableFuture<CommandResult> shed = batcher.renew(new long[] {1});
 
         assertThatThrownBy(shed::join)
                 .cause()
@@ -121,24 +121,25 @@ class RenewalBatcherTest {
         assertThat(batcher.renew(new long[] {1})).as("room again").isNotDone();
     }
 
-    private static final class RecordingWrites implements Writes {
-        private static final Position POSITION = new Position(7, 8, 0, 9);
+    private static final class RecordingWrites implements CommandSubmitter {
+        private static final CommandPosition POSITION = new CommandPosition(7, 8, 0, 9);
 
         private final List<Object> commands = new ArrayList<>();
-        private final List<CompletableFuture<Result>> outcomes = new ArrayList<>();
+        private final List<CompletableFuture<CommandResult>> outcomes = new ArrayList<>();
 
         @Override
-        public CompletableFuture<Result> submit(Lane lane, LoggedCommand command, Duration budget) {
-            assertThat(lane).isEqualTo(Lane.RENEWAL);
-            assertThat(budget).isEqualTo(Duration.ofSeconds(1));
+        public CompletableFuture<CommandResult> submit(
+                WritePriority priority, LoggedCommand command, Duration timeout) {
+            assertThat(priority).isEqualTo(WritePriority.RENEWAL);
+            assertThat(timeout).isEqualTo(Duration.ofSeconds(1));
             commands.add(command.command());
-            CompletableFuture<Result> outcome = new CompletableFuture<>();
+            CompletableFuture<CommandResult> outcome = new CompletableFuture<>();
             outcomes.add(outcome);
             return outcome;
         }
 
-        private void complete(int command, Outcome outcome) {
-            outcomes.get(command).complete(new Result(POSITION, outcome));
+        private void complete(int command, CommandOutcome outcome) {
+            outcomes.get(command).complete(new CommandResult(POSITION, outcome));
         }
     }
 }

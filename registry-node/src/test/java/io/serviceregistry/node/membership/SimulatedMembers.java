@@ -1,14 +1,17 @@
 package io.serviceregistry.node.membership;
 
-import io.serviceregistry.node.config.ClusterConfig;
-import io.serviceregistry.node.config.Member;
-import io.serviceregistry.node.config.NodeAddresses;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.replication.Electorate;
-import io.serviceregistry.node.replication.Peers;
-import io.serviceregistry.node.replication.Views;
-import io.serviceregistry.node.testkit.LoggedRegistry;
+import io.serviceregistry.node.membership.address.AddressBook;
+import io.serviceregistry.node.membership.address.AddressEntry;
+import io.serviceregistry.node.membership.address.AddressStore;
+import io.serviceregistry.node.replication.ConsensusControl;
+import io.serviceregistry.node.replication.PeerTransport;
+import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.testkit.ManualConsensus;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,8 +27,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** An in-memory cluster that implements the dependencies of {@link ClusterChanges}. Every call completes immediately. */
-final class SimulatedMembers implements Electorate, Introductions, Peers {
+/** An in-memory cluster that implements the dependencies of {@link MembershipChanger}. Every call completes immediately. */
+final class SimulatedMembers implements ConsensusControl, MembershipClient, PeerTransport {
     static final long TERM = 7;
 
     final ClusterConfig configured;
@@ -38,9 +41,9 @@ final class SimulatedMembers implements Electorate, Introductions, Peers {
 
     Runnable afterNextChange = () -> {};
 
-    private final Map<String, Membership> nodes = new HashMap<>();
+    private final Map<String, LocalMembership> nodes = new HashMap<>();
     private final List<String> ids;
-    private List<Member> voters;
+    private List<ClusterMember> voters;
 
     SimulatedMembers(int size) {
         ids = IntStream.rangeClosed(1, size).mapToObj(i -> "n" + i).toList();
@@ -48,12 +51,12 @@ final class SimulatedMembers implements Electorate, Introductions, Peers {
         configured = new ClusterConfig("test", voters);
         Map<String, String> founders = new HashMap<>();
         ids.forEach(id -> founders.put(id, id + "-first"));
-        ids.forEach(id -> install(id, MembershipRecord.fresh(id + "-first").founding(founders)));
+        ids.forEach(id -> install(id, MembershipRecord.fresh(id + "-first").asBootstrapNode(founders)));
         ids.forEach(id -> terms.put(id, TERM));
     }
 
-    private static Member member(String id) {
-        return new Member(id, NodeAddresses.parse(port -> switch (port) {
+    private static ClusterMember member(String id) {
+        return new ClusterMember(id, NodeAddresses.parse(port -> switch (port) {
             case GRPC -> id + ":1";
             case PEER -> id + ":2";
             case RAFT -> id + ":3";
@@ -68,7 +71,7 @@ final class SimulatedMembers implements Electorate, Introductions, Peers {
     /** Restarts a node on another data directory. */
     void install(String id, MembershipRecord first) {
         terms.remove(id);
-        nodes.put(id, new Membership(id, ids, new MembershipStore() {
+        nodes.put(id, new LocalMembership(id, ids, new MembershipStore() {
             private MembershipRecord record = first;
 
             @Override
@@ -83,11 +86,11 @@ final class SimulatedMembers implements Electorate, Introductions, Peers {
         }));
     }
 
-    Membership node(String id) {
+    LocalMembership node(String id) {
         return Objects.requireNonNull(nodes.get(id));
     }
 
-    ClusterChanges leader(String id) {
+    MembershipChanger leader(String id) {
         AddressBook book = new AddressBook(id, new AddressStore() {
             @Override
             public Collection<AddressEntry> load() {
@@ -97,38 +100,38 @@ final class SimulatedMembers implements Electorate, Introductions, Peers {
             }
 
             @Override
-            public void keep(Collection<AddressEntry> entries) {}
+            public void save(Collection<AddressEntry> entries) {}
         });
-        return new ClusterChanges(
-                new MemberRoster(configured, this::members),
-                new ManualConsensus(id, ids.toArray(String[]::new)).leads(TERM),
+        return new MembershipChanger(
+                new RaftTopology(configured, this::members),
+                new ManualConsensus(id, ids.toArray(String[]::new)).becomeLeader(TERM),
                 this,
                 this,
                 node(id),
                 addresses -> this,
                 book,
-                new Views(new CatalogView(LoggedRegistry.started().image()), Runnable::run));
+                new ViewPublisher(new CatalogView(StateMachineDriver.started().image()), Runnable::run));
     }
 
     @Override
-    public List<Member> members() {
+    public List<ClusterMember> members() {
         return voters;
     }
 
     @Override
-    public CompletableFuture<Void> changeVoters(Collection<Member> present, Collection<Member> next) {
+    public CompletableFuture<Void> changeVoters(Collection<ClusterMember> present, Collection<ClusterMember> next) {
         voters = List.copyOf(next);
-        steps.add("voters " + voters.stream().map(Member::id).toList());
+        steps.add("voters " + voters.stream().map(ClusterMember::id).toList());
         afterNextChange.run();
         afterNextChange = () -> {};
         return CompletableFuture.completedFuture(null);
     }
 
     @Override
-    public CompletableFuture<Standing> introduce(String nodeId, Duration timeout) {
+    public CompletableFuture<MembershipInfo> fetchInfo(String nodeId, Duration timeout) {
         return down.contains(nodeId)
                 ? noResponse()
-                : CompletableFuture.completedFuture(node(nodeId).standing());
+                : CompletableFuture.completedFuture(node(nodeId).info());
     }
 
     @Override
@@ -141,7 +144,7 @@ final class SimulatedMembers implements Electorate, Introductions, Peers {
             String nodeId, String incarnation, Map<String, String> founders, boolean replacement, Duration timeout) {
         try {
             node(nodeId).accept(incarnation, founders, replacement);
-        } catch (InviteRefusedException | IOException e) {
+        } catch (InviteRejectedException | IOException e) {
             return CompletableFuture.failedFuture(e);
         }
         steps.add("invite " + nodeId);
@@ -172,7 +175,7 @@ final class SimulatedMembers implements Electorate, Introductions, Peers {
     }
 
     @Override
-    public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
+    public CompletableFuture<ReadIndexResult> readIndex(String nodeId, long term, Duration timeout) {
         return noResponse();
     }
 
@@ -182,10 +185,10 @@ final class SimulatedMembers implements Electorate, Introductions, Peers {
     }
 
     @Override
-    public void membersMoved() {}
+    public void onAddressChange() {}
 
     @Override
-    public void stand(boolean stands) {}
+    public void setElectable(boolean stands) {}
 
     @Override
     public void close() {}

@@ -25,14 +25,14 @@ class MonitoringFilesTest {
     private static final Path GRAFANA = FILES.resolve("grafana");
 
     /** Matches the parts of a PromQL expression that contain no metric names: strings, label matchers, ranges and grouping clauses. */
-    private static final Pattern NO_NAMES = Pattern.compile(
+    private static final Pattern NON_METRIC_TEXT = Pattern.compile(
             "\"[^\"]*\"|\\{[^}]*}|\\[[^]]*]|\\b(?:by|on|group_right|group_left|without|ignoring) *\\([^)]*\\)");
 
     private static final Pattern NAME = Pattern.compile("\\b[a-zA-Z_][a-zA-Z0-9_]*\\b(?! *\\()");
-    private static final Set<String> WORDS = Set.of("and", "or", "unless", "bool");
+    private static final Set<String> KEYWORDS = Set.of("and", "or", "unless", "bool");
 
     @Test
-    void alertsLookAtMetricsThatThereAre() throws IOException {
+    void alertsUseOnlyExistingMetrics() throws IOException {
         List<String> expressions = texts(alerts().findValues("expr"));
         assertThat(expressions).hasSizeGreaterThan(15);
         assertThat(names(expressions)).isSubsetOf(exposed());
@@ -47,14 +47,14 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void theDashboardShowsMetricsThatThereAre() throws IOException {
+    void theDashboardUsesOnlyExistingMetrics() throws IOException {
         List<String> expressions = texts(dashboard().findValues("expr"));
         assertThat(expressions).hasSizeGreaterThan(30);
         assertThat(names(expressions)).isSubsetOf(exposed());
     }
 
     @Test
-    void whatIsMeasuredIsShown() throws IOException {
+    void everyMetricIsInTheDashboardOrAnAlert() throws IOException {
         Set<String> shown = names(Stream.concat(
                         texts(dashboard().findValues("expr")).stream(), texts(alerts().findValues("expr")).stream())
                 .toList());
@@ -73,17 +73,17 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void panelsHaveIdsAndPlacesOfTheirOwn() throws IOException {
+    void panelsHaveUniqueIdsAndDoNotOverlap() throws IOException {
         Set<Integer> ids = new HashSet<>();
         Set<List<Integer>> cells = new HashSet<>();
         for (JsonNode panel : dashboard().get("panels")) {
             assertThat(ids.add(panel.get("id").asInt())).isTrue();
-            JsonNode place = panel.get("gridPos");
-            for (int x = 0; x < place.get("w").asInt(); x++) {
-                for (int y = 0; y < place.get("h").asInt(); y++) {
-                    int column = place.get("x").asInt() + x;
+            JsonNode position = panel.get("gridPos");
+            for (int x = 0; x < position.get("w").asInt(); x++) {
+                for (int y = 0; y < position.get("h").asInt(); y++) {
+                    int column = position.get("x").asInt() + x;
                     assertThat(column).isLessThan(24);
-                    assertThat(cells.add(List.of(column, place.get("y").asInt() + y)))
+                    assertThat(cells.add(List.of(column, position.get("y").asInt() + y)))
                             .as(panel.get("title").asText())
                             .isTrue();
                 }
@@ -92,7 +92,7 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void thePanelsAskTheDataSourceThatIsProvided() throws IOException {
+    void panelsUseTheProvisionedDataSource() throws IOException {
         JsonNode provided =
                 yaml(GRAFANA.resolve("provisioning/datasources/prometheus.yml")).at("/datasources/0");
         assertThat(provided.get("url").asText()).isEqualTo("http://prometheus:9090");
@@ -104,12 +104,12 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void prometheusAcceptsThem() throws IOException, InterruptedException {
+    void promtoolAcceptsTheConfigurationAndRules() throws IOException, InterruptedException {
         Promtool.requireInstalled();
-        assertThat(Promtool.faults("", "check", "config", file("prometheus.yml")))
+        assertThat(Promtool.problems("", "check", "config", file("prometheus.yml")))
                 .isEmpty();
-        assertThat(Promtool.faults("", "check", "rules", file("alerts.yml"))).isEmpty();
-        assertThat(Promtool.faults("", "test", "rules", file("alerts.test.yml")))
+        assertThat(Promtool.problems("", "check", "rules", file("alerts.yml"))).isEmpty();
+        assertThat(Promtool.problems("", "test", "rules", file("alerts.test.yml")))
                 .isEmpty();
     }
 
@@ -137,12 +137,12 @@ class MonitoringFilesTest {
     private static Set<String> names(List<String> expressions) {
         Set<String> names = new TreeSet<>();
         for (String expression : expressions) {
-            Matcher name = NAME.matcher(NO_NAMES.matcher(expression).replaceAll(" "));
+            Matcher name = NAME.matcher(NON_METRIC_TEXT.matcher(expression).replaceAll(" "));
             while (name.find()) {
                 names.add(name.group());
             }
         }
-        names.removeAll(WORDS);
+        names.removeAll(KEYWORDS);
         return names;
     }
 
@@ -158,7 +158,7 @@ class MonitoringFilesTest {
             }
         }
         try (NodeMetrics metrics = new NodeMetrics()) {
-            names.addAll(Samples.parse(metrics.scrape("").text()).names());
+            names.addAll(MetricSamples.parse(metrics.scrape("").text()).names());
         }
         return new TreeSet<>(names);
     }

@@ -3,7 +3,7 @@ package io.serviceregistry.node.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.metrics.Exposition.Format;
+import io.serviceregistry.node.metrics.ScrapeResponse.Format;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class NodeMetricsTest {
     }
 
     @Test
-    void whatIsReadIsTheNumberOfThatMoment() {
+    void gaugesReportTheirCurrentValue() {
         AtomicLong term = new AtomicLong(3);
         metrics.gauge(Metric.RAFT_TERM, term::get);
         metrics.gauge(Metric.RAFT_ROLE, () -> 1, "role", "leader");
@@ -43,17 +43,17 @@ class NodeMetricsTest {
     }
 
     @Test
-    void beforeAScrapeIsLookedOnce() {
-        AtomicLong looks = new AtomicLong();
-        metrics.beforeEachScrape(looks::incrementAndGet);
-        metrics.gauge(Metric.RAFT_TERM, looks::get);
-        metrics.gauge(Metric.REVISION, looks::get);
+    void runsTheActionOnceBeforeEachScrape() {
+        AtomicLong scrapes = new AtomicLong();
+        metrics.beforeEachScrape(scrapes::incrementAndGet);
+        metrics.gauge(Metric.RAFT_TERM, scrapes::get);
+        metrics.gauge(Metric.REVISION, scrapes::get);
         assertThat(scrape().sum("registry_raft_term")).isEqualTo(1);
         assertThat(scrape().sum("registry_state_revision")).isEqualTo(2);
     }
 
     @Test
-    void theProcessIsAmongThem() {
+    void includesJvmAndProcessMetrics() {
         assertThat(scrape().names())
                 .contains(
                         "jvm_memory_used_bytes",
@@ -65,14 +65,14 @@ class NodeMetricsTest {
     }
 
     @Test
-    void aMetricIsBoundAsWhatItIs() {
+    void rejectsAMetricOfTheWrongKind() {
         assertThatThrownBy(() -> metrics.counter(Metric.RAFT_TERM, () -> 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("RAFT_TERM is a GAUGE");
     }
 
     @Test
-    void theFormatIsTheOneThatIsPreferred() {
+    void negotiatesTheFormatFromTheAcceptHeader() {
         assertThat(Format.preferred("")).isEqualTo(Format.TEXT);
         assertThat(Format.preferred("*/*")).isEqualTo(Format.TEXT);
         assertThat(Format.preferred("text/html")).isEqualTo(Format.TEXT);
@@ -85,7 +85,7 @@ class NodeMetricsTest {
                 .isEqualTo(Format.OPEN_METRICS);
     }
 
-    private Samples scrape() {
-        return Samples.parse(metrics.scrape("").text());
+    private MetricSamples scrape() {
+        return MetricSamples.parse(metrics.scrape("").text());
     }
 }

@@ -25,30 +25,30 @@ public final class Promtool {
     }
 
     /** Runs promtool. Returns its output if it fails, or an empty string if it succeeds. */
-    public static String faults(String input, String... arguments) throws IOException, InterruptedException {
-        Ended ended = ended(input, arguments);
-        return ended.code() == 0 ? "" : ended.said();
+    public static String problems(String input, String... arguments) throws IOException, InterruptedException {
+        Result result = result(input, arguments);
+        return result.code() == 0 ? "" : result.output();
     }
 
     /** Runs promtool and returns its output. Fails the test if the exit code is not 0. */
     public static String run(String input, String... arguments) throws IOException, InterruptedException {
-        Ended ended = ended(input, arguments);
-        if (ended.code() != 0) {
-            throw new AssertionError(ended);
+        Result result = result(input, arguments);
+        if (result.code() != 0) {
+            throw new AssertionError(result);
         }
-        return ended.said();
+        return result.output();
     }
 
-    private record Ended(int code, String said) {}
+    private record Result(int code, String output) {}
 
-    private static Ended ended(String input, String... arguments) throws IOException, InterruptedException {
+    private static Result result(String input, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("promtool"));
         command.addAll(List.of(arguments));
         Process promtool = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (OutputStream stdin = promtool.getOutputStream()) {
             stdin.write(input.getBytes(UTF_8));
         }
-        String said = new String(promtool.getInputStream().readAllBytes(), UTF_8);
-        return new Ended(promtool.waitFor(), said);
+        String output = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+        return new Result(promtool.waitFor(), output);
     }
 }

@@ -7,17 +7,17 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.boot.FreePorts;
-import io.serviceregistry.node.codec.Backup;
+import io.serviceregistry.node.codec.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
-import io.serviceregistry.node.config.TlsMode;
+import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.core.state.StateImage;
-import io.serviceregistry.node.door.Listener;
-import io.serviceregistry.node.testkit.Authority;
-import io.serviceregistry.node.testkit.NodeFiles;
-import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.testkit.NodeTlsFiles;
+import io.serviceregistry.node.testkit.PlaintextFixtures;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.node.time.SystemClock;
-import io.serviceregistry.node.tls.Tls;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
 import io.serviceregistry.proto.peer.v1.IntroduceResponse;
 import io.serviceregistry.proto.peer.v1.MembershipPhase;
@@ -42,10 +42,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how a restore detects that the cluster from which its backup was taken is still running. */
 class OldClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Executor SLOWLY = CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Executor DELAYED = CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS);
 
-    private final IntroduceResponse founder = IntroduceResponse.newBuilder()
+    private final IntroduceResponse bootstrapNode = IntroduceResponse.newBuilder()
             .setStanding(Standing.newBuilder()
                     .setNodeId("n1")
                     .setIncarnation("i1")
@@ -55,13 +55,13 @@ class OldClusterTest {
             .build();
 
     @Test
-    void aMemberThatIsSlowIsThere() throws IOException {
-        Server member = peer(answer -> SLOWLY.execute(() -> {
-            answer.onNext(founder);
-            answer.onCompleted();
+    void detectsASlowMember() throws IOException {
+        Server member = peer(observer -> DELAYED.execute(() -> {
+            observer.onNext(bootstrapNode);
+            observer.onCompleted();
         }));
         try {
-            assertThat(sign("127.0.0.1:" + member.getPort(), PATIENCE))
+            assertThat(evidence("127.0.0.1:" + member.getPort(), TIMEOUT))
                     .contains("is still running: n1 of cluster old runs at 127.0.0.1:" + member.getPort());
         } finally {
             member.shutdownNow();
@@ -69,21 +69,21 @@ class OldClusterTest {
     }
 
     @Test
-    void whoNeitherAnswersNorRefusesMayBeThere() throws IOException {
+    void anUnresponsiveAddressCountsAsPossiblyRunning() throws IOException {
         try (ServerSocket paused = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            assertThat(sign("127.0.0.1:" + paused.getLocalPort(), Duration.ofSeconds(1)))
+            assertThat(evidence("127.0.0.1:" + paused.getLocalPort(), Duration.ofSeconds(1)))
                     .contains("may still be running: neither a response nor a refused connection within 1 s"
                             + " from 127.0.0.1:" + paused.getLocalPort());
         }
     }
 
     @Test
-    void aRefusedConnectionAnUnknownHostAndAnotherClusterAreNoSign() throws IOException {
-        assertThat(sign("127.0.0.1:" + FreePorts.find(1).get(0), PATIENCE)).isEmpty();
-        assertThat(sign("nobody.invalid:7701", PATIENCE)).isEmpty();
-        Server other = peer(answer -> answer.onError(Status.FAILED_PRECONDITION.asRuntimeException()));
+    void ignoresClosedPortsUnknownHostsAndOtherClusters() throws IOException {
+        assertThat(evidence("127.0.0.1:" + FreePorts.find(1).get(0), TIMEOUT)).isEmpty();
+        assertThat(evidence("nobody.invalid:7701", TIMEOUT)).isEmpty();
+        Server other = peer(observer -> observer.onError(Status.FAILED_PRECONDITION.asRuntimeException()));
         try {
-            assertThat(sign("127.0.0.1:" + other.getPort(), PATIENCE)).isEmpty();
+            assertThat(evidence("127.0.0.1:" + other.getPort(), TIMEOUT)).isEmpty();
         } finally {
             other.shutdownNow();
         }
@@ -91,52 +91,52 @@ class OldClusterTest {
 
     @ParameterizedTest
     @CsvSource({"REQUIRED, REQUIRED", "REQUIRED, OFF", "OFF, REQUIRED"})
-    void aMemberWithWhomNoHandshakeSucceedsMayBeThere(TlsMode old, TlsMode restored, @TempDir Path directory)
+    void aFailedTlsHandshakeCountsAsPossiblyRunning(NodeTlsMode old, NodeTlsMode restored, @TempDir Path directory)
             throws Exception {
-        Authority authority = new Authority();
-        Tls ofOld = NodeFiles.issued(directory, authority, "old", "n1").open(old, new SystemClock());
-        Tls ofNew = NodeFiles.issued(directory, authority, "new", "n1").open(restored, new SystemClock());
+        TestCertificateAuthority authority = new TestCertificateAuthority();
+        NodeTls ofOld = NodeTlsFiles.issued(directory, authority, "old", "n1").open(old, new SystemClock());
+        NodeTls ofNew = NodeTlsFiles.issued(directory, authority, "new", "n1").open(restored, new SystemClock());
         PeerServer member = new PeerServer(
                 "n1",
-                new Listener(
+                new PortListener(
                         "peer",
                         new InetSocketAddress("127.0.0.1", 0),
                         ofOld,
-                        Plaintext.rooms().peer()),
+                        PlaintextFixtures.quotas().peer()),
                 List.of());
         member.start();
         try {
-            assertThat(sign("127.0.0.1:" + member.port(), ofNew, Duration.ofSeconds(1)))
+            assertThat(evidence("127.0.0.1:" + member.port(), ofNew, Duration.ofSeconds(1)))
                     .get()
                     .asString()
                     .startsWith("may still be running")
                     .contains(":" + member.port());
         } finally {
-            member.close(PATIENCE);
+            member.close(TIMEOUT);
         }
     }
 
-    private interface Answering {
-        void to(StreamObserver<IntroduceResponse> answer);
+    private interface Responder {
+        void respond(StreamObserver<IntroduceResponse> observer);
     }
 
-    private static Server peer(Answering answering) throws IOException {
+    private static Server peer(Responder responder) throws IOException {
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new MembershipServiceImplBase() {
                     @Override
-                    public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> answer) {
-                        answering.to(answer);
+                    public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> observer) {
+                        responder.respond(observer);
                     }
                 })
                 .build()
                 .start();
     }
 
-    private static Optional<String> sign(String oldPeer, Duration patience) {
-        return sign(oldPeer, Plaintext.TLS, patience);
+    private static Optional<String> evidence(String oldPeer, Duration timeout) {
+        return evidence(oldPeer, PlaintextFixtures.TLS, timeout);
     }
 
-    private static Optional<String> sign(String oldPeer, Tls tls, Duration patience) {
+    private static Optional<String> evidence(String oldPeer, NodeTls tls, Duration timeout) {
         List<Integer> ports = FreePorts.find(3);
         NodeConfig config = NodeConfigLoader.parse("""
                 cluster:
@@ -147,6 +147,7 @@ class OldClusterTest {
                   id: n1
                   data-dir: unused
                 """.formatted(ports.toArray()), Map.of());
-        return OldCluster.findSign(new Backup("old", List.of(oldPeer), StateImage.empty()), config, tls, patience);
+        return OldClusterDetector.findEvidence(
+                new BackupContents("old", List.of(oldPeer), StateImage.empty()), config, tls, timeout);
     }
 }

@@ -8,25 +8,25 @@ import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.serviceregistry.node.config.Address;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.command.Barrier;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Outcome;
-import io.serviceregistry.node.core.command.Position;
-import io.serviceregistry.node.core.command.Rejection;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.raft.ThrottledLink;
-import io.serviceregistry.node.replication.Lane;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
-import io.serviceregistry.node.replication.Peers.ForwardedCommand;
-import io.serviceregistry.node.replication.Peers.ForwardedOutcome;
-import io.serviceregistry.node.replication.Peers.ReadIndexAnswer;
-import io.serviceregistry.node.rpc.TestedDoor;
+import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
+import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
+import io.serviceregistry.node.replication.PeerTransport.ReadIndexResult;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.testkit.DisconnectingServer;
 import io.serviceregistry.node.testkit.Fixtures;
-import io.serviceregistry.node.testkit.HangUps;
 import io.serviceregistry.node.testkit.ManualClock;
-import io.serviceregistry.node.testkit.Plaintext;
+import io.serviceregistry.node.testkit.PlaintextFixtures;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -52,22 +52,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests requests between two nodes over real sockets. */
 class PeerGrpcTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Position POSITION = new Position(17, 23, 4, 1_000);
+    private static final CommandPosition POSITION = new CommandPosition(17, 23, 4, 1_000);
 
     private final Queue<ForwardedCommand> received = new ConcurrentLinkedQueue<>();
-    private final Queue<CompletableFuture<ForwardedOutcome>> answers = new ArrayDeque<>();
+    private final Queue<CompletableFuture<ForwardedOutcome>> nextOutcomes = new ArrayDeque<>();
     private final List<String> readers = Collections.synchronizedList(new ArrayList<>());
-    private volatile ReadIndexAnswer readIndex = new ReadIndexAnswer.Retry();
+    private volatile ReadIndexResult readIndex = new ReadIndexResult.Retry();
     private final ManualClock clock = new ManualClock();
-    private TestedDoor door;
+    private GrpcApiFixture server;
     private PeerGrpcClient client;
 
     @BeforeEach
     void open() throws Exception {
-        door = TestedDoor.open(
+        server = GrpcApiFixture.open(
                 command -> {
                     received.add(command);
-                    return Objects.requireNonNull(answers.poll());
+                    return Objects.requireNonNull(nextOutcomes.poll());
                 },
                 (caller, term) -> {
                     readers.add(caller + '@' + term);
@@ -79,36 +79,37 @@ class PeerGrpcTest {
     @AfterEach
     void close() throws Exception {
         client.close();
-        door.close();
+        server.close();
     }
 
     @Test
     void forwardedCommandsArriveAsTheyWereSentInTheirOrder() {
         List<ForwardedCommand> sent = List.of(
                 new ForwardedCommand(
-                        Lane.RENEWAL, LoggedCommand.internal(Fixtures.renew(3, 1, 2)), Duration.ofMillis(900)),
+                        WritePriority.RENEWAL, LoggedCommand.internal(Fixtures.renew(3, 1, 2)), Duration.ofMillis(900)),
                 new ForwardedCommand(
-                        Lane.REGISTRATION,
+                        WritePriority.REGISTRATION,
                         new LoggedCommand(
                                 new RequestId("client", 7, 5, 12_000), 34_000, Fixtures.register("payments/i-1")),
                         Duration.ofSeconds(30)),
-                new ForwardedCommand(Lane.LEAVE, LoggedCommand.internal(Fixtures.deregister("a/b", 9)), Duration.ZERO),
-                new ForwardedCommand(Lane.READ, LoggedCommand.internal(new Barrier()), Duration.ofMillis(1)));
-        sent.forEach(command -> answers.add(done(ForwardedOutcome.INDETERMINATE)));
+                new ForwardedCommand(
+                        WritePriority.LEAVE, LoggedCommand.internal(Fixtures.deregister("a/b", 9)), Duration.ZERO),
+                new ForwardedCommand(WritePriority.READ, LoggedCommand.internal(new Barrier()), Duration.ofMillis(1)));
+        sent.forEach(command -> nextOutcomes.add(done(ForwardedOutcome.INDETERMINATE)));
 
         assertThat(client.forward("n1", sent, TIMEOUT).join()).hasSize(4);
         assertThat(received).containsExactlyElementsOf(sent);
     }
 
     @Test
-    void stateDigestsAreAskedByLogIndexAndMayBeMissing() throws Exception {
+    void stateDigestsAreRequestedByLogIndexAndMayBeMissing() throws Exception {
         assertThat(client.stateDigest("n1", 41, TIMEOUT).join()).hasValue(42);
         assertThat(client.stateDigest("n1", 0, TIMEOUT).join()).isEmpty();
     }
 
     /** A peer request often serves other callers than the one whose call triggered it. */
     @Test
-    void aQuestionOutlivesTheCallThatBeganIt() throws Exception {
+    void aPeerRequestOutlivesTheCallThatTriggeredIt() throws Exception {
         CancellableContext served = Context.current().withCancellation();
         served.cancel(null);
         assertThat(served.call(() -> client.stateDigest("n1", 41, TIMEOUT)).join())
@@ -118,18 +119,18 @@ class PeerGrpcTest {
     @Test
     void outcomesComeBackInTheOrderOfTheirCommands() {
         List<ForwardedOutcome> outcomes = List.of(
-                applied(new Outcome.Registered(12)),
-                applied(new Outcome.Updated(16)),
-                applied(Outcome.DONE),
-                applied(new Outcome.Rejected(Rejection.REVISION_MISMATCH, 15)),
-                applied(new Outcome.Renewed(List.of(1L), List.of(2L, 3L), List.of())),
+                applied(new CommandOutcome.Registered(12)),
+                applied(new CommandOutcome.Updated(16)),
+                applied(CommandOutcome.DONE),
+                applied(new CommandOutcome.Rejected(RejectionReason.REVISION_MISMATCH, 15)),
+                applied(new CommandOutcome.Renewed(List.of(1L), List.of(2L, 3L), List.of())),
                 new ForwardedOutcome(null, Reason.NOT_LEADER),
                 new ForwardedOutcome(null, Reason.OVERLOADED),
                 new ForwardedOutcome(null, Reason.DEADLINE_PASSED),
                 ForwardedOutcome.INDETERMINATE);
         List<CompletableFuture<ForwardedOutcome>> pending = new ArrayList<>();
         outcomes.forEach(outcome -> pending.add(new CompletableFuture<>()));
-        answers.addAll(pending);
+        nextOutcomes.addAll(pending);
 
         var forwarded = client.forward("n1", Collections.nCopies(outcomes.size(), barrier()), TIMEOUT);
         await().untilAsserted(() -> assertThat(received).hasSize(outcomes.size()));
@@ -141,33 +142,33 @@ class PeerGrpcTest {
 
     @ParameterizedTest
     @CsvSource({"NO_LEADER", "STOPPING", "NOT_LEADER"})
-    void whoeverCannotLeadSendsTheCallerOn(Reason reason) {
-        answers.add(done(new ForwardedOutcome(null, reason)));
+    void aNodeThatCannotProposeReturnsNotLeader(Reason reason) {
+        nextOutcomes.add(done(new ForwardedOutcome(null, reason)));
         assertThat(client.forward("n1", List.of(barrier()), TIMEOUT).join())
                 .containsExactly(new ForwardedOutcome(null, Reason.NOT_LEADER));
     }
 
     @Test
-    void readIndexIsAskedInTheCallersNameAndTerm() {
-        for (ReadIndexAnswer answer : List.of(
-                new ReadIndexAnswer.Index(0),
-                new ReadIndexAnswer.Index(4_711),
-                new ReadIndexAnswer.Retry(),
-                new ReadIndexAnswer.UseLogBarrier())) {
-            readIndex = answer;
-            assertThat(client.readIndex("n1", 9, TIMEOUT).join()).isEqualTo(answer);
+    void readIndexRequestCarriesTheCallersIdAndTerm() {
+        for (ReadIndexResult response : List.of(
+                new ReadIndexResult.Index(0),
+                new ReadIndexResult.Index(4_711),
+                new ReadIndexResult.Retry(),
+                new ReadIndexResult.UseLogBarrier())) {
+            readIndex = response;
+            assertThat(client.readIndex("n1", 9, TIMEOUT).join()).isEqualTo(response);
         }
         assertThat(readers).containsOnly("n2@9");
     }
 
     @Test
-    void nodeTellsItsTermAndItself() {
+    void nodeReturnsItsTermAndStatus() {
         assertThat(client.currentTerm("n1", TIMEOUT).join()).isEqualTo(7);
-        assertThat(client.statusOf("n1", TIMEOUT).join()).isEqualTo(door.status());
+        assertThat(client.statusOf("n1", TIMEOUT).join()).isEqualTo(server.status());
     }
 
     @Test
-    void callFromAnotherClusterIsRefused() {
+    void callFromAnotherClusterIsRejected() {
         try (PeerGrpcClient stranger = client("other")) {
             for (CompletableFuture<?> call : List.of(
                     stranger.forward("n1", List.of(barrier()), TIMEOUT),
@@ -184,8 +185,8 @@ class PeerGrpcTest {
 
     @Test
     void callForAnotherNodeIsRejected() {
-        try (PeerGrpcClient misled =
-                new PeerGrpcClient("local", "n2", id -> Optional.of(door.peerAddress()), Plaintext.TLS, clock)) {
+        try (PeerGrpcClient misled = new PeerGrpcClient(
+                "local", "n2", id -> Optional.of(server.peerAddress()), PlaintextFixtures.TLS, clock)) {
             for (CompletableFuture<?> call : List.of(
                     misled.forward("n3", List.of(barrier()), TIMEOUT),
                     misled.readIndex("n3", 7, TIMEOUT),
@@ -202,14 +203,14 @@ class PeerGrpcTest {
     @ParameterizedTest
     @CsvSource({"local, n3", "other, n1"})
     void aConnectionToTheWrongNodeIsReplaced(String clusterId, String recipient) throws Exception {
-        try (ThrottledLink link = ThrottledLink.to("127.0.0.1:" + door.peers.port());
+        try (ThrottledLink link = ThrottledLink.to("127.0.0.1:" + server.peers.port());
                 PeerGrpcClient misled = new PeerGrpcClient(
                         clusterId,
                         "n2",
-                        id -> Optional.of(Address.parse("peer", link.address())),
-                        Plaintext.TLS,
+                        id -> Optional.of(HostPort.parse("peer", link.address())),
+                        PlaintextFixtures.TLS,
                         clock)) {
-            whileTimePasses(() -> {
+            awaitAdvancingClock(() -> {
                 assertThat(failure(misled.currentTerm(recipient, TIMEOUT)).getCode())
                         .isEqualTo(Status.Code.FAILED_PRECONDITION);
                 assertThat(link.connections()).isGreaterThan(1);
@@ -218,37 +219,38 @@ class PeerGrpcTest {
     }
 
     @Test
-    void nodeThatNobodyKnowsIsNotCalled() {
+    void callToAnUnknownNodeFails() {
         assertThatThrownBy(() -> client.currentTerm("n9", TIMEOUT).join())
                 .hasCauseInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("n9");
     }
 
     @Test
-    void restartedNodeIsFoundAgainSoon() throws Exception {
+    void reconnectsQuicklyToARestartedNode() throws Exception {
         assertThat(client.currentTerm("n1", TIMEOUT).join()).isEqualTo(7);
-        int port = door.peers.port();
-        door.peers.close(Duration.ofSeconds(5));
-        try (HangUps down = new HangUps(port)) {
-            whileTimePasses(() -> {
+        int port = server.peers.port();
+        server.peers.close(Duration.ofSeconds(5));
+        try (DisconnectingServer down = new DisconnectingServer(port)) {
+            awaitAdvancingClock(() -> {
                 assertThat(failure(client.currentTerm("n1", TIMEOUT)).isOk()).isFalse();
-                assertThat(down.dials()).isGreaterThanOrEqualTo(HangUps.MORE_THAN_GRPC_DIALS);
+                assertThat(down.connections())
+                        .isGreaterThanOrEqualTo(DisconnectingServer.MORE_THAN_GRPC_BACKOFF_ALLOWS);
             });
         }
 
         PeerServer restarted = new PeerServer(
                 "n1",
-                TestedDoor.loopback("peer", port),
+                GrpcApiFixture.loopback("peer", port),
                 List.of(new PeerGrpcService(
-                        TestedDoor.CLUSTER,
-                        door.consensus,
+                        GrpcApiFixture.CLUSTER,
+                        server.consensus,
                         command -> done(ForwardedOutcome.INDETERMINATE),
                         (caller, term) -> CompletableFuture.completedFuture(readIndex),
                         index -> OptionalLong.empty(),
-                        door::status)));
+                        server::status)));
         try {
             restarted.start();
-            whileTimePasses(
+            awaitAdvancingClock(
                     () -> assertThat(failure(client.currentTerm("n1", TIMEOUT))).isEqualTo(Status.OK));
         } finally {
             restarted.close(Duration.ofSeconds(5));
@@ -256,20 +258,21 @@ class PeerGrpcTest {
     }
 
     @Test
-    void aConnectionThatSwallowsEverythingIsLeftByTheNextCall() throws Exception {
-        Duration patience = Duration.ofMillis(100);
+    void theNextCallReplacesAnUnresponsiveConnection() throws Exception {
+        Duration shortTimeout = Duration.ofMillis(100);
         try (ServerSocket blackHole = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 PeerGrpcClient caller = new PeerGrpcClient(
                         "local",
                         "n2",
-                        id -> Optional.of(TestedDoor.address("127.0.0.1", blackHole.getLocalPort())),
-                        Plaintext.TLS,
+                        id -> Optional.of(GrpcApiFixture.address("127.0.0.1", blackHole.getLocalPort())),
+                        PlaintextFixtures.TLS,
                         clock)) {
             blackHole.setSoTimeout(10_000);
-            assertThat(failure(caller.currentTerm("n1", patience)).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+            assertThat(failure(caller.currentTerm("n1", shortTimeout)).getCode())
+                    .isEqualTo(Status.Code.DEADLINE_EXCEEDED);
             Socket first = blackHole.accept();
 
-            clock.advance(PeerLink.SILENT_FOR);
+            clock.advance(PeerChannel.UNRESPONSIVE_TIMEOUT);
             CompletableFuture<Long> next = caller.currentTerm("n1", Duration.ofMinutes(1));
             Socket second = blackHole.accept();
             assertThat(second.getPort()).isNotEqualTo(first.getPort());
@@ -280,28 +283,32 @@ class PeerGrpcTest {
     }
 
     /** Retries an assertion, and advances the client's clock by one reconnect interval before each attempt. */
-    private void whileTimePasses(ThrowingRunnable assertion) {
+    private void awaitAdvancingClock(ThrowingRunnable assertion) {
         await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(10))
                 .atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> {
-                    clock.advance(PeerLink.RECONNECT_EVERY);
+                    clock.advance(PeerChannel.RECONNECT_INTERVAL);
                     assertion.run();
                 });
     }
 
     private PeerGrpcClient client(String clusterId) {
-        Address n1 = door.peerAddress();
+        HostPort n1 = server.peerAddress();
         return new PeerGrpcClient(
-                clusterId, "n2", id -> id.equals("n1") ? Optional.of(n1) : Optional.empty(), Plaintext.TLS, clock);
+                clusterId,
+                "n2",
+                id -> id.equals("n1") ? Optional.of(n1) : Optional.empty(),
+                PlaintextFixtures.TLS,
+                clock);
     }
 
     private static ForwardedCommand barrier() {
-        return new ForwardedCommand(Lane.READ, LoggedCommand.internal(new Barrier()), Duration.ofSeconds(1));
+        return new ForwardedCommand(WritePriority.READ, LoggedCommand.internal(new Barrier()), Duration.ofSeconds(1));
     }
 
-    private static ForwardedOutcome applied(Outcome outcome) {
-        return new ForwardedOutcome(new Result(POSITION, outcome), null);
+    private static ForwardedOutcome applied(CommandOutcome outcome) {
+        return new ForwardedOutcome(new CommandResult(POSITION, outcome), null);
     }
 
     private static CompletableFuture<ForwardedOutcome> done(ForwardedOutcome outcome) {

@@ -1,12 +1,13 @@
 package io.serviceregistry.node.raft;
 
-import static io.serviceregistry.node.raft.HeldMessages.entriesFrom;
-import static io.serviceregistry.node.raft.HeldMessages.heartbeatsFrom;
-import static io.serviceregistry.node.raft.HeldMessages.votesFor;
+import static io.serviceregistry.node.raft.RaftMessageDelayer.entriesFrom;
+import static io.serviceregistry.node.raft.RaftMessageDelayer.heartbeatsFrom;
+import static io.serviceregistry.node.raft.RaftMessageDelayer.votesFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -30,77 +31,82 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class AppendWhileVotingClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
-    private static final Duration HAND_OVER = Duration.ofSeconds(3);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
     @TempDir
     private Path directory;
 
-    private final HeldMessages toLeader = new HeldMessages();
-    private final HeldMessages toFollower = new HeldMessages();
-    private final HeldMessages toCandidate = new HeldMessages();
-    private final PausedAppend pause = new PausedAppend();
-    private List<RaftMember> members = List.of();
+    private final RaftMessageDelayer toLeader = new RaftMessageDelayer();
+    private final RaftMessageDelayer toFollower = new RaftMessageDelayer();
+    private final RaftMessageDelayer toCandidate = new RaftMessageDelayer();
+    private final LogAppendPauser pause = new LogAppendPauser();
+    private List<TestRaftMember> members = List.of();
 
     @AfterEach
     void close() {
         pause.close();
-        Stream.of(toLeader, toFollower, toCandidate).forEach(HeldMessages::releaseAll);
-        Concurrently.forEach(members, RaftMember::close);
+        Stream.of(toLeader, toFollower, toCandidate).forEach(RaftMessageDelayer::releaseAll);
+        Concurrently.forEach(members, TestRaftMember::close);
     }
 
     @Test
     void aVoteDuringAnAppendLosesAnAcknowledgedWriteWithoutTheGuard() {
         start(List.of());
-        CompletableFuture<Result> write = voteWhileAppending();
-        RaftMember candidate = members.get(2);
+        CompletableFuture<CommandResult> write = voteWhileAppending();
+        TestRaftMember candidate = members.get(2);
 
         assertThat(candidate.consensus().role()).isEqualTo(Role.LEADER);
         eventually(() -> assertThat(write).isCompleted());
         toFollower.releaseAll();
-        eventually(() -> assertThat(candidate.leads()).isTrue());
+        eventually(() -> assertThat(candidate.isReadyLeader()).isTrue());
 
-        CompletableFuture<Result> later = candidate.propose(Fixtures.register("payments/later"));
+        CompletableFuture<CommandResult> later = candidate.propose(Fixtures.register("payments/later"));
         eventually(() -> assertThat(later).isCompleted());
-        assertThat(candidate.knows("payments/acknowledged"))
+        assertThat(candidate.hasInstance("payments/acknowledged"))
                 .as("the acknowledged write at the new leader, at whose index another entry is committed")
                 .isFalse();
     }
 
     @Test
-    void theGuardLetsTheAppendComeFirstAndTheWriteSurvives() {
-        start(List.of(new TermOrderGuard()));
-        CompletableFuture<Result> write = voteWhileAppending();
+    void theGuardOrdersTheAppendBeforeTheVoteAndTheWriteSurvives() {
+        start(List.of(new AppendVoteOrderGuard()));
+        CompletableFuture<CommandResult> write = voteWhileAppending();
 
         eventually(() -> assertThat(write).isCompleted());
-        Stream.of(toLeader, toFollower, toCandidate).forEach(HeldMessages::releaseAll);
-        eventually(() -> assertThat(members).anyMatch(member -> member.leads() && member != members.get(0)));
-        eventually(() -> assertThat(members).allMatch(member -> member.knows("payments/acknowledged")));
+        Stream.of(toLeader, toFollower, toCandidate).forEach(RaftMessageDelayer::releaseAll);
+        eventually(() -> assertThat(members).anyMatch(member -> member.isReadyLeader() && member != members.get(0)));
+        eventually(() -> assertThat(members).allMatch(member -> member.hasInstance("payments/acknowledged")));
     }
 
     private void start(List<ServerInterceptor> guardOfFollower) {
-        RaftMembers group = new RaftMembers(directory, 3);
+        TestRaftGroupConfig group = new TestRaftGroupConfig(directory, 3);
         Duration min = Duration.ofMillis(1_000); // heartbeats are sent at half this interval
         Duration max = Duration.ofMillis(1_300);
         List<ServerInterceptor> follower = Stream.concat(
                         Stream.of(pause), Stream.concat(guardOfFollower.stream(), Stream.of(toFollower)))
                 .toList();
         members = List.of(
-                new RaftMember(group.settings("n1", min, LONG), List.of(toLeader)),
-                new RaftMember(group.settings("n2", min, max), follower),
-                new RaftMember(group.settings("n3", min, max), List.of(toCandidate)));
+                new TestRaftMember(group.settings("n1", min, LONG), List.of(toLeader)),
+                new TestRaftMember(group.settings("n2", min, max), follower),
+                new TestRaftMember(group.settings("n3", min, max), List.of(toCandidate)));
         eventually(() -> {
-            members.stream().skip(1).filter(RaftMember::leads).forEach(member -> member.handOver("n1", HAND_OVER));
-            assertThat(members.get(0).leads()).as("n1 leads, of %s", members).isTrue();
+            members.stream()
+                    .skip(1)
+                    .filter(TestRaftMember::isReadyLeader)
+                    .forEach(member -> member.transferLeadership("n1", TRANSFER_TIMEOUT));
+            assertThat(members.get(0).isReadyLeader())
+                    .as("n1 leads, of %s", members)
+                    .isTrue();
         });
-        CompletableFuture<Result> before = members.get(0).propose(Fixtures.register("payments/before"));
+        CompletableFuture<CommandResult> before = members.get(0).propose(Fixtures.register("payments/before"));
         eventually(() -> assertThat(before).isCompleted());
-        eventually(() -> assertThat(members).allMatch(member -> member.knows("payments/before")));
+        eventually(() -> assertThat(members).allMatch(member -> member.hasInstance("payments/before")));
     }
 
     /** Runs the scenario until the paused append has resumed, and returns the result of the write. */
-    private CompletableFuture<Result> voteWhileAppending() {
-        RaftMember leader = members.get(0);
-        RaftMember candidate = members.get(2);
+    private CompletableFuture<CommandResult> voteWhileAppending() {
+        TestRaftMember leader = members.get(0);
+        TestRaftMember candidate = members.get(2);
         long term = leader.consensus().term();
         Predicate<Object> votes = toFollower.hold(votesFor("n3"));
         toFollower.hold(heartbeatsFrom("n1"));
@@ -110,7 +116,7 @@ class AppendWhileVotingClusterTest {
         toCandidate.hold(heartbeatsFrom("n1").or(entriesFrom("n1")));
 
         pause.arm();
-        CompletableFuture<Result> write = leader.propose(Fixtures.register("payments/acknowledged"));
+        CompletableFuture<CommandResult> write = leader.propose(Fixtures.register("payments/acknowledged"));
         eventually(() -> assertThat(pause.isReached()).isTrue());
         assertThat(write).isNotDone();
 

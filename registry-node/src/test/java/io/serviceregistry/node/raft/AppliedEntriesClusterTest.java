@@ -12,21 +12,21 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when a real Raft member applies its log entries, and in which order their effects become visible. */
 class AppliedEntriesClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
     @TempDir
     private Path directory;
 
     @Test
-    void whoHearsOfAChangeFindsItPublished() {
-        RaftMembers members = new RaftMembers(directory, 1);
+    void publishesAChangeBeforeNotifyingListeners() {
+        TestRaftGroupConfig members = new TestRaftGroupConfig(directory, 1);
         RaftSettings settings = members.settings("n1", Duration.ofMillis(300), Duration.ofMillis(600));
-        try (RaftMember member = new RaftMember(settings, List.of())) {
-            await().atMost(PATIENCE).until(member::leads);
+        try (TestRaftMember member = new TestRaftMember(settings, List.of())) {
+            await().atMost(MAX_WAIT).until(member::isReadyLeader);
 
             for (int i = 0; i < 20; i++) {
                 member.propose(Fixtures.register("payments/p" + i)).join();
-                assertThat(member.knows("payments/p" + i)).isTrue();
+                assertThat(member.hasInstance("payments/p" + i)).isTrue();
             }
 
             assertThat(member.faults()).isEmpty();
@@ -35,18 +35,18 @@ class AppliedEntriesClusterTest {
 
     @Test
     void aRestartedMemberAppliesItsCommittedLogWithoutALeader() {
-        RaftMembers members = new RaftMembers(directory, 1);
+        TestRaftGroupConfig members = new TestRaftGroupConfig(directory, 1);
         RaftSettings prompt = members.settings("n1", Duration.ofMillis(300), Duration.ofMillis(600));
-        try (RaftMember member = new RaftMember(prompt, List.of())) {
-            await().atMost(PATIENCE).until(member::leads);
+        try (TestRaftMember member = new TestRaftMember(prompt, List.of())) {
+            await().atMost(MAX_WAIT).until(member::isReadyLeader);
             member.propose(Fixtures.register("payments/p1")).join();
         }
 
         RaftSettings neverElected = members.settings("n1", Duration.ofMinutes(10), Duration.ofMinutes(20));
-        try (RaftMember member = new RaftMember(neverElected, List.of())) {
-            await().atMost(PATIENCE).until(() -> member.knows("payments/p1"));
+        try (TestRaftMember member = new TestRaftMember(neverElected, List.of())) {
+            await().atMost(MAX_WAIT).until(() -> member.hasInstance("payments/p1"));
 
-            assertThat(member.leads()).isFalse();
+            assertThat(member.isReadyLeader()).isFalse();
             assertThat(member.faults()).isEmpty();
         }
     }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.FaultKind;
-import io.serviceregistry.node.testkit.LoggedRegistry;
+import io.serviceregistry.node.raft.storage.SnapshotDirectory;
+import io.serviceregistry.node.raft.storage.SnapshotInstaller;
+import io.serviceregistry.node.raft.storage.TestSnapshots;
 import io.serviceregistry.node.testkit.ManualClock;
-import io.serviceregistry.node.testkit.ManualJudge;
+import io.serviceregistry.node.testkit.ManualStateVerifier;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +46,7 @@ class BackgroundSnapshotsTest {
 
     @BeforeEach
     void start() throws IOException {
-        directory = new SnapshotDirectory(file -> snapshots.sending(file));
+        directory = new SnapshotDirectory(file -> snapshots.onSend(file));
         files = Files.createDirectories(root.resolve("sm"));
         directory.open(files);
         snapshots = every(THRESHOLD);
@@ -52,12 +55,12 @@ class BackgroundSnapshotsTest {
     private BackgroundSnapshots every(int entries) {
         BackgroundSnapshots made = new BackgroundSnapshots(
                 settings(entries),
-                ManualJudge.content(),
+                ManualStateVerifier.alwaysVerified(),
                 new SlowClock(),
                 writer::add,
                 (kind, what, cause) -> faults.add(kind),
                 this::noteDurable);
-        made.start(directory, new SnapshotInstall(root, files, root.resolve("tmp")));
+        made.start(directory, new SnapshotInstaller(root, files, root.resolve("tmp")));
         return made;
     }
 
@@ -80,7 +83,7 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void oneIsWrittenWhenItIsDue() {
+    void writesASnapshotWhenDue() {
         apply(THRESHOLD - 1);
         assertThat(writer).isEmpty();
         apply(1);
@@ -91,8 +94,8 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void fewEntriesWithManyCommandsMakeOneDue() {
-        clock.advance(BackgroundSnapshots.LEAST_PAUSE);
+    void theCommandCountTriggersASnapshot() {
+        clock.advance(BackgroundSnapshots.MIN_PAUSE);
         applyBatch(COMMANDS - 1);
         assertThat(writer).isEmpty();
         applyBatch(1);
@@ -101,20 +104,20 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void commandsThatAreReplayedAtTheStartMakeNoneDueYet() {
+    void commandsReplayedAtStartupTriggerNoSnapshot() {
         applyBatch(COMMANDS);
         assertThat(writer).isEmpty();
     }
 
     @Test
-    void commandsMakeNoneDueSoonAfterASlowWrite() {
-        clock.advance(BackgroundSnapshots.LEAST_PAUSE);
+    void commandsTriggerNoSnapshotSoonAfterASlowWrite() {
+        clock.advance(BackgroundSnapshots.MIN_PAUSE);
         applyBatch(COMMANDS);
         perClockReading = Duration.ofSeconds(1);
         write();
         perClockReading = Duration.ZERO;
 
-        clock.advance(BackgroundSnapshots.LEAST_PAUSE);
+        clock.advance(BackgroundSnapshots.MIN_PAUSE);
         applyBatch(100 * COMMANDS);
         assertThat(writer).isEmpty();
         clock.advance(Duration.ofSeconds(BackgroundSnapshots.PAUSE_PER_WRITE_TIME));
@@ -123,16 +126,16 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void whatTheNewestIsOfAndHowLongItTookIsKnown() {
-        StateImage image = LoggedRegistry.started().image();
+    void reportsTheTimeAndWriteDurationOfTheNewestSnapshot() {
+        StateImage image = StateMachineDriver.started().image();
         assertThat(snapshots.durableTimeMillis()).as("none yet").isZero();
-        snapshots.loaded(TermIndex.valueOf(1, image.logIndex()), image);
+        snapshots.onRestored(TermIndex.valueOf(1, image.logIndex()), image);
         assertThat(snapshots.durableTimeMillis()).isEqualTo(image.timeMillis()).isPositive();
-        assertThat(snapshots.writtenInNanos()).as("not by this process").isZero();
+        assertThat(snapshots.lastWriteNanos()).as("not by this process").isZero();
     }
 
     @Test
-    void oneThatFallsDueWhileAnotherIsWrittenWaits() {
+    void writesOneSnapshotAtATime() {
         apply(3 * THRESHOLD);
         assertThat(writer).as("one at a time").hasSize(1);
         write();
@@ -142,7 +145,7 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void onlyTheNewestFewAreKept() {
+    void retainsOnlyTheNewestSnapshots() {
         for (int i = 0; i < 6; i++) {
             apply(THRESHOLD);
             write();
@@ -152,7 +155,7 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void whatArrivedOfAnOlderOneIsLetGo() throws IOException {
+    void deletesAPartialTransferOfAnOlderSnapshot() throws IOException {
         Path broken = Files.createDirectories(root.resolve("tmp").resolve("snapshot-77"));
         Files.write(broken.resolve("snapshot.1_40"), new byte[100]);
         apply(THRESHOLD);
@@ -163,7 +166,7 @@ class BackgroundSnapshotsTest {
 
     /** The snapshot index must never decrease, or Ratis closes the member. */
     @Test
-    void anInstallWhileOneWaitsToBeWrittenMakesItVoid() throws IOException {
+    void anInstallCancelsAQueuedSnapshot() throws IOException {
         apply(THRESHOLD);
         install(5_000);
         write();
@@ -174,15 +177,15 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void anInstallInTheMiddleOfWritingNeverTakesTheIndexBack() {
+    void theIndexNeverDecreasesIfAnInstallOverlapsAWrite() {
         apply(THRESHOLD);
-        snapshots.loaded(TermIndex.valueOf(1, 5_000), StateImage.empty());
+        snapshots.onRestored(TermIndex.valueOf(1, 5_000), StateImage.empty());
         write();
         assertThat(snapshots.durableIndex()).isEqualTo(5_000);
     }
 
     @Test
-    void aFailureToWriteIsAFaultUnlessAnInstallTookTheDirectoryAway() throws IOException {
+    void aFailedWriteIsFatal() throws IOException {
         apply(THRESHOLD);
         Files.delete(files);
         write();
@@ -190,7 +193,7 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void anInstallTakesTheDirectoryAwayWhileItIsWritten() throws IOException {
+    void aDirectoryRemovedByAnInstallIsNotFatal() throws IOException {
         apply(THRESHOLD);
         Runnable task = writer.remove();
         Files.delete(files);
@@ -200,7 +203,7 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void noneIsBegunBetweenTheArrivalOfAnotherNodesSnapshotAndItsUse() throws IOException {
+    void startsNoSnapshotDuringAnInstall() throws IOException {
         snapshots.suspend();
         apply(THRESHOLD);
         assertThat(writer).isEmpty();
@@ -218,7 +221,7 @@ class BackgroundSnapshotsTest {
         send();
         assertThat(faults).isEmpty();
 
-        Snapshots.flip(files.resolve("snapshot.1_100"), 300);
+        TestSnapshots.flip(files.resolve("snapshot.1_100"), 300);
         send();
         assertThat(faults).as("not for each chunk").isEmpty();
         clock.advance(Duration.ofSeconds(10));
@@ -227,20 +230,20 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void aSnapshotThatWasReplacedWhileItWasSentIsNoFault() throws IOException {
+    void aSnapshotReplacedDuringItsTransferIsNotFatal() throws IOException {
         apply(THRESHOLD);
         write();
         Path older = files.resolve("snapshot.1_100");
         apply(THRESHOLD);
         write();
         Files.delete(older);
-        snapshots.sending(older);
+        snapshots.onSend(older);
         write();
         assertThat(faults).isEmpty();
     }
 
     @Test
-    void theLossOfTheNewestSnapshotIsAFaultWhenAnotherNodeNeedsIt() throws IOException {
+    void aMissingNewestSnapshotIsFatalWhenItIsSent() throws IOException {
         apply(THRESHOLD);
         write();
         Files.delete(files.resolve("snapshot.1_100"));
@@ -249,21 +252,21 @@ class BackgroundSnapshotsTest {
     }
 
     @Test
-    void aNodeThatStopsWritesWhatItWouldHaveToApplyAgain() {
-        snapshots = every(100 * BackgroundSnapshots.FEW_ENTRIES);
-        apply(BackgroundSnapshots.FEW_ENTRIES);
+    void writesASnapshotAtShutdown() {
+        snapshots = every(100 * BackgroundSnapshots.MIN_ENTRIES_AT_STOP);
+        apply(BackgroundSnapshots.MIN_ENTRIES_AT_STOP);
         CompletableFuture<Void> written = snapshots.beforeStop(Duration.ofSeconds(5));
         assertThat(written).isNotDone();
         apply(1);
         write();
         assertThat(written).isCompleted();
-        assertThat(latest()).isEqualTo(BackgroundSnapshots.FEW_ENTRIES + 1);
+        assertThat(latest()).isEqualTo(BackgroundSnapshots.MIN_ENTRIES_AT_STOP + 1);
     }
 
     @Test
-    void aNodeThatStopsWritesNothingForAFewEntries() {
-        snapshots = every(100 * BackgroundSnapshots.FEW_ENTRIES);
-        apply(BackgroundSnapshots.FEW_ENTRIES - 1);
+    void skipsTheShutdownSnapshotAfterFewEntries() {
+        snapshots = every(100 * BackgroundSnapshots.MIN_ENTRIES_AT_STOP);
+        apply(BackgroundSnapshots.MIN_ENTRIES_AT_STOP - 1);
         assertThat(snapshots.beforeStop(Duration.ofSeconds(5))).isCompleted();
         apply(1);
         assertThat(writer).isEmpty();
@@ -271,12 +274,12 @@ class BackgroundSnapshotsTest {
 
     private void apply(int entries) {
         for (int i = 0; i < entries; i++) {
-            snapshots.applied(Snapshots.image(1, ++index), 1, 10);
+            snapshots.onApplied(TestSnapshots.image(1, ++index), 1, 10);
         }
     }
 
     private void applyBatch(int commands) {
-        snapshots.applied(Snapshots.image(1, ++index), commands, 10);
+        snapshots.onApplied(TestSnapshots.image(1, ++index), commands, 10);
     }
 
     private void write() {
@@ -295,9 +298,9 @@ class BackgroundSnapshotsTest {
     private void install(long at) throws IOException {
         snapshots.suspend();
         Files.move(files, root.resolve("sm.tmp"));
-        Snapshots.receive(files, 1, at);
+        TestSnapshots.receive(files, 1, at);
         directory.reload();
-        snapshots.loaded(TermIndex.valueOf(1, at), StateImage.empty());
+        snapshots.onRestored(TermIndex.valueOf(1, at), StateImage.empty());
     }
 
     private long latest() {
@@ -307,9 +310,9 @@ class BackgroundSnapshotsTest {
 
     private RaftSettings settings(int entries) {
         return new RaftSettings(
-                Snapshots.CLUSTER,
+                TestSnapshots.CLUSTER,
                 "n1",
-                List.of(RaftMembers.member("n1", "127.0.0.1:7601")),
+                List.of(TestRaftGroupConfig.member("n1", "127.0.0.1:7601")),
                 false,
                 "127.0.0.1",
                 root,

@@ -1,13 +1,14 @@
 package io.serviceregistry.node.raft;
 
-import static io.serviceregistry.node.raft.HeldMessages.entriesFrom;
-import static io.serviceregistry.node.raft.HeldMessages.heartbeatsFrom;
-import static io.serviceregistry.node.raft.HeldMessages.preVotesFor;
-import static io.serviceregistry.node.raft.HeldMessages.votesFor;
+import static io.serviceregistry.node.raft.RaftMessageDelayer.entriesFrom;
+import static io.serviceregistry.node.raft.RaftMessageDelayer.heartbeatsFrom;
+import static io.serviceregistry.node.raft.RaftMessageDelayer.preVotesFor;
+import static io.serviceregistry.node.raft.RaftMessageDelayer.votesFor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -40,33 +41,33 @@ class CandidateClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration NEVER = Duration.ofHours(10);
     private static final Duration SOON = Duration.ofMillis(100);
-    private static final Duration SILENCE = Duration.ofSeconds(1);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     @TempDir
     private Path directory;
 
-    private final HeldMessages toLeader = new HeldMessages();
-    private final HeldMessages toFollower = new HeldMessages();
-    private final HeldMessages toVoter = new HeldMessages();
-    private final Pause pause = new Pause();
+    private final RaftMessageDelayer toLeader = new RaftMessageDelayer();
+    private final RaftMessageDelayer toFollower = new RaftMessageDelayer();
+    private final RaftMessageDelayer toVoter = new RaftMessageDelayer();
+    private final ThreadPausePoint pause = new ThreadPausePoint();
     private final ReentrantLock order = new ReentrantLock(true);
-    private final List<RaftMember> members = new ArrayList<>();
+    private final List<TestRaftMember> members = new ArrayList<>();
 
     @AfterEach
     void close() {
         pause.resume();
-        Stream.of(toLeader, toFollower, toVoter).forEach(HeldMessages::releaseAll);
-        Concurrently.forEach(members, RaftMember::close);
+        Stream.of(toLeader, toFollower, toVoter).forEach(RaftMessageDelayer::releaseAll);
+        Concurrently.forEach(members, TestRaftMember::close);
     }
 
     /** The leader is briefly unresponsive, and sends an entry during the follower's pre-vote. */
     @Test
-    void anElectionThatTheNodeCallsWaitsForTheAppendAndTheWriteSurvives() {
-        PausedEntries paused = new PausedEntries(pause);
-        start(NEVER, List.of(paused, new TermOrderGuard(order), toFollower));
-        RaftMember leader = members.get(0);
-        RaftMember follower = members.get(1);
-        paused.of(follower);
+    void aPromptElectionWaitsForTheAppendAndTheWriteSurvives() {
+        TermCheckPauser paused = new TermCheckPauser(pause);
+        start(NEVER, List.of(paused, new AppendVoteOrderGuard(order), toFollower));
+        TestRaftMember leader = members.get(0);
+        TestRaftMember follower = members.get(1);
+        paused.attachTo(follower);
         toLeader.hold(votesFor("n2"));
         toVoter.hold(heartbeatsFrom("n1").or(entriesFrom("n1")));
         Predicate<Object> votes = toVoter.hold(votesFor("n2"));
@@ -75,50 +76,51 @@ class CandidateClusterTest {
         eventually(() -> assertThat(toVoter.isHolding(votes)).isTrue());
 
         pause.arm();
-        CompletableFuture<Result> write = leader.propose(Fixtures.register("payments/late"));
+        CompletableFuture<CommandResult> write = leader.propose(Fixtures.register("payments/late"));
         toFollower.release(entries);
         eventually(() -> assertThat(pause.isReached()).isTrue());
         toVoter.release(votes);
-        eventually(() -> assertThat(order.hasQueuedThreads() || follower.leads())
+        eventually(() -> assertThat(order.hasQueuedThreads() || follower.isReadyLeader())
                 .as("it has its majority")
                 .isTrue());
         assertThat(follower.consensus().role()).isEqualTo(Role.FOLLOWER);
         pause.resume();
 
         assertThat(write).succeedsWithin(LONG);
-        Stream.of(toLeader, toFollower, toVoter).forEach(HeldMessages::releaseAll);
-        eventually(() -> assertThat(members).allMatch(member -> member.knows("payments/late")));
+        Stream.of(toLeader, toFollower, toVoter).forEach(RaftMessageDelayer::releaseAll);
+        eventually(() -> assertThat(members).allMatch(member -> member.hasInstance("payments/late")));
     }
 
     @Test
-    void whateverMadeItACandidateItVotesForItselfWhenNoEntryIsOnItsWay() {
+    void aCandidateVotesForItselfOnlyWhenNoAppendIsInProgress() {
         order.lock(); // simulates an append in progress
         try {
-            RaftMember alone =
-                    member(new RaftMembers(directory, 1), "n1", SOON, NEVER, List.of(new TermOrderGuard(order)));
-            eventually(() -> assertThat(order.hasQueuedThreads() || alone.leads())
+            TestRaftMember alone = member(
+                    new TestRaftGroupConfig(directory, 1), "n1", SOON, NEVER, List.of(new AppendVoteOrderGuard(order)));
+            eventually(() -> assertThat(order.hasQueuedThreads() || alone.isReadyLeader())
                     .as("it has stood")
                     .isTrue());
             assertThat(alone.consensus().role()).isEqualTo(Role.CANDIDATE);
         } finally {
             order.unlock();
         }
-        eventually(() -> assertThat(members.get(0).leads()).isTrue());
+        eventually(() -> assertThat(members.get(0).isReadyLeader()).isTrue());
     }
 
     /** Without this, a restarted node could vote for a third candidate in the same term. */
     @Test
     void aCandidateThatVotesForAnotherWhileItWaitsKeepsThatVote() throws Exception {
-        RaftMembers group = new RaftMembers(directory, 3);
+        TestRaftGroupConfig group = new TestRaftGroupConfig(directory, 3);
         RaftStorageMetadata vote = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("n2"));
         order.lock(); // simulates the lock held by the vote request
-        try (PlayedMembers others = new PlayedMembers(group, "n1")) {
-            RaftServer.Division division = member(group, "n1", SOON, NEVER, List.of(new TermOrderGuard(order)))
+        try (FakeRaftMembers others = new FakeRaftMembers(group, "n1")) {
+            RaftServer.Division division = member(group, "n1", SOON, NEVER, List.of(new AppendVoteOrderGuard(order)))
                     .node()
                     .division();
             eventually(() -> assertThat(order.hasQueuedThreads()).isTrue());
 
-            division.getRaftServer().requestVote(others.standing(vote.getTerm())); // returns when the candidacy is over
+            division.getRaftServer()
+                    .requestVote(others.voteRequest(vote.getTerm())); // returns when the candidacy is over
 
             assertThat(division.getRaftStorage().getMetadataFile().getMetadata())
                     .isEqualTo(vote);
@@ -128,11 +130,11 @@ class CandidateClusterTest {
     }
 
     @Test
-    void aCandidateWhoseVotesDoNotArriveAsksForPreVotesNext() {
-        start(SILENCE.multipliedBy(2), List.of(toFollower));
+    void aCandidateWithoutResponsesFallsBackToAPreVote() {
+        start(ELECTION_TIMEOUT.multipliedBy(2), List.of(toFollower));
         toLeader.hold(votesFor("n2"));
         toVoter.hold(votesFor("n2"));
-        CompletableFuture<Void> handOver = members.get(0).handOver("n2", SILENCE);
+        CompletableFuture<Void> handOver = members.get(0).transferLeadership("n2", ELECTION_TIMEOUT);
 
         eventually(() -> assertThat(toVoter.isHolding(votesFor("n2"))).isTrue());
         eventually(() -> assertThat(toVoter.isHolding(preVotesFor("n2"))).isTrue());
@@ -140,8 +142,8 @@ class CandidateClusterTest {
     }
 
     @Test
-    void aNodeThatIsMadeALeaderWithoutHavingStoodEnds() {
-        RaftMember member = member(new RaftMembers(directory, 3), "n1", NEVER, NEVER, List.of());
+    void becomingLeaderWithoutACandidacyIsFatal() {
+        TestRaftMember member = member(new TestRaftGroupConfig(directory, 3), "n1", NEVER, NEVER, List.of());
         RaftServer.Division division = member.node().division();
 
         division.getStateMachine().event().notifyLeaderChanged(division.getMemberId(), division.getId());
@@ -150,16 +152,16 @@ class CandidateClusterTest {
     }
 
     private void start(Duration followersTimeout, List<ServerInterceptor> follower) {
-        RaftMembers group = new RaftMembers(directory, 3);
-        RaftMember n2 = member(group, "n2", NEVER, followersTimeout, follower);
-        RaftMember n3 = member(group, "n3", NEVER, NEVER, List.of(toVoter));
+        TestRaftGroupConfig group = new TestRaftGroupConfig(directory, 3);
+        TestRaftMember n2 = member(group, "n2", NEVER, followersTimeout, follower);
+        TestRaftMember n3 = member(group, "n3", NEVER, NEVER, List.of(toVoter));
         // Started last: n1 runs only one election, and needs the votes of the others.
-        RaftMember n1 = member(group, "n1", SOON, NEVER, List.of(toLeader));
+        TestRaftMember n1 = member(group, "n1", SOON, NEVER, List.of(toLeader));
         members.sort((one, other) ->
                 one.consensus().nodeId().compareTo(other.consensus().nodeId()));
-        eventually(() -> assertThat(n1.leads()).isTrue());
+        eventually(() -> assertThat(n1.isReadyLeader()).isTrue());
         assertThat(n1.propose(Fixtures.register("payments/before"))).succeedsWithin(LONG);
-        eventually(() -> assertThat(List.of(n2, n3)).allMatch(member -> member.knows("payments/before")));
+        eventually(() -> assertThat(List.of(n2, n3)).allMatch(member -> member.hasInstance("payments/before")));
     }
 
     /**
@@ -168,15 +170,20 @@ class CandidateClusterTest {
      * @param first Ratis' timeout for the first election
      * @param later Ratis' maximum timeout for later elections
      */
-    private RaftMember member(
-            RaftMembers group, String id, Duration first, Duration later, List<ServerInterceptor> interceptors) {
-        RaftSettings settings = group.settings(id, SILENCE, id.equals("n2") ? SILENCE.plus(SOON) : NEVER);
+    private TestRaftMember member(
+            TestRaftGroupConfig group,
+            String id,
+            Duration first,
+            Duration later,
+            List<ServerInterceptor> interceptors) {
+        RaftSettings settings =
+                group.settings(id, ELECTION_TIMEOUT, id.equals("n2") ? ELECTION_TIMEOUT.plus(SOON) : NEVER);
         RaftProperties properties = RatisProperties.of(settings);
         Rpc.setTimeoutMax(properties, millis(later));
         Rpc.setFirstElectionTimeoutMin(properties, millis(first));
         Rpc.setFirstElectionTimeoutMax(properties, millis(first.plus(SOON)));
         Rpc.setRequestTimeout(properties, millis(LONG)); // a delayed response must not time out
-        RaftMember member = new RaftMember(settings, settings.members(), interceptors, properties);
+        TestRaftMember member = new TestRaftMember(settings, settings.members(), interceptors, properties);
         members.add(member);
         return member;
     }

@@ -20,15 +20,15 @@ class CommitIndexClusterTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration NEVER = Duration.ofHours(1);
 
-    private RaftMembers group;
-    private PlayedMembers leader;
-    private RaftMember follower;
+    private TestRaftGroupConfig group;
+    private FakeRaftMembers leader;
+    private TestRaftMember follower;
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        group = new RaftMembers(directory, 3);
-        leader = new PlayedMembers(group, "n1");
-        follower = new RaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
+        group = new TestRaftGroupConfig(directory, 3);
+        leader = new FakeRaftMembers(group, "n1");
+        follower = new TestRaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
         append(1, -1, entry(1, 0), entry(1, 1));
     }
 

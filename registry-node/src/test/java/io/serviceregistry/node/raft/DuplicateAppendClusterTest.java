@@ -24,15 +24,15 @@ class DuplicateAppendClusterTest {
     private static final long TERM = 7;
     private static final long NOTHING_COMMITTED = -1;
 
-    private RaftMembers group;
-    private PlayedMembers leader;
-    private RaftMember follower;
+    private TestRaftGroupConfig group;
+    private FakeRaftMembers leader;
+    private TestRaftMember follower;
 
     @BeforeEach
     void start(@TempDir Path directory) {
-        group = new RaftMembers(directory, 3);
-        leader = new PlayedMembers(group, "n1");
-        follower = new RaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
+        group = new TestRaftGroupConfig(directory, 3);
+        leader = new FakeRaftMembers(group, "n1");
+        follower = new TestRaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
         send(AppendEntriesRequestProto.newBuilder()
                 .setLeaderTerm(TERM)
                 .addAllEntries(List.of(voters(2, 0), entryOne(TERM), voters(3, 2))));
@@ -102,7 +102,7 @@ class DuplicateAppendClusterTest {
 
     private LogEntryProto voters(int count, long index) {
         RaftConfigurationProto.Builder voters = RaftConfigurationProto.newBuilder();
-        RaftPeers.of(group.all().subList(0, count)).forEach(peer -> voters.addPeers(peer.getRaftPeerProto()));
+        RaftPeerMapper.of(group.all().subList(0, count)).forEach(peer -> voters.addPeers(peer.getRaftPeerProto()));
         return LogEntryProto.newBuilder()
                 .setTerm(TERM)
                 .setIndex(index)

@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.serviceregistry.node.raft.storage.TestSnapshots;
+import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,23 +37,23 @@ class ElectionAfterSnapshotClusterTest {
     @TempDir
     private Path directory;
 
-    private final Pause pause = new Pause();
+    private final ThreadPausePoint pause = new ThreadPausePoint();
     private final Logger ratis =
             (Logger) LoggerFactory.getLogger("org.apache.ratis.server.impl.SnapshotInstallationHandler");
-    private final PausedLog beforeConfiguration = new PausedLog();
-    private RaftMembers group;
-    private PlayedMembers others;
-    private final List<RaftMember> members = new ArrayList<>();
+    private final PausingLogAppender beforeConfiguration = new PausingLogAppender();
+    private TestRaftGroupConfig group;
+    private FakeRaftMembers others;
+    private final List<TestRaftMember> members = new ArrayList<>();
 
     @BeforeEach
-    void playTheOthers() {
-        group = new RaftMembers(directory, 3);
-        others = new PlayedMembers(group, "n1");
+    void startFakeMembers() {
+        group = new TestRaftGroupConfig(directory, 3);
+        others = new FakeRaftMembers(group, "n1");
     }
 
-    private RaftMember start(List<? extends ServerInterceptor> interceptors) {
-        RaftMember member =
-                new RaftMember(group.settings("n1", Duration.ofMillis(500), Duration.ofMillis(600)), interceptors);
+    private TestRaftMember start(List<? extends ServerInterceptor> interceptors) {
+        TestRaftMember member =
+                new TestRaftMember(group.settings("n1", Duration.ofMillis(500), Duration.ofMillis(600)), interceptors);
         members.add(member);
         return member;
     }
@@ -61,14 +63,14 @@ class ElectionAfterSnapshotClusterTest {
         pause.resume();
         ratis.detachAppender(beforeConfiguration);
         ratis.setLevel(null);
-        members.forEach(RaftMember::close);
+        members.forEach(TestRaftMember::close);
         others.close();
     }
 
     @Test
-    void itStandsByTheConfigurationThatCameWithTheSnapshot() throws IOException {
+    void theElectionUsesTheConfigurationOfTheSnapshot() throws IOException {
         ReentrantLock order = new ReentrantLock(true);
-        RaftMember member = start(List.of(new TermOrderGuard(order)));
+        TestRaftMember member = start(List.of(new AppendVoteOrderGuard(order)));
         ratis.setLevel(Level.INFO);
         beforeConfiguration.start();
         ratis.addAppender(beforeConfiguration);
@@ -82,14 +84,14 @@ class ElectionAfterSnapshotClusterTest {
                 .isTrue());
         pause.resume();
 
-        eventually(() -> assertThat(member.leads()).isTrue());
+        eventually(() -> assertThat(member.isReadyLeader()).isTrue());
         assertThat(others.votes()).as("asked of those who are members no more").isEqualTo(votes);
     }
 
     /** A leftover chunk of an earlier transfer arrives after the next transfer has started. */
     @Test
-    void itStandsAlthoughAChunkCameOutOfItsPlace() {
-        RaftMember member = start(RatisNode.guards("n1"));
+    void startsAnElectionAfterAnOutOfOrderChunk() {
+        TestRaftMember member = start(RatisNode.guards("n1"));
         var unusedFirst = others.install(chunk(0, FileChunkProto.newBuilder().setFilename("sm/of another try")));
         var unusedThird = others.install(chunk(2, FileChunkProto.newBuilder()));
 
@@ -98,12 +100,12 @@ class ElectionAfterSnapshotClusterTest {
 
     /** Returns a single-chunk snapshot whose configuration contains only n1. */
     private InstallSnapshotRequestProto.Builder wholeSnapshot() throws IOException {
-        return Snapshots.inOneChunk(directory, TERM, INDEX)
+        return TestSnapshots.inOneChunk(directory, TERM, INDEX)
                 .setLastRaftConfigurationLogEntryProto(LogEntryProto.newBuilder()
                         .setTerm(TERM)
                         .setIndex(INDEX - 1)
                         .setConfigurationEntry(RaftConfigurationProto.newBuilder()
-                                .addPeers(RaftPeers.of(group.all()).get(0).getRaftPeerProto())));
+                                .addPeers(RaftPeerMapper.of(group.all()).get(0).getRaftPeerProto())));
     }
 
     private static InstallSnapshotRequestProto.Builder chunk(int index, FileChunkProto.Builder part) {
@@ -121,11 +123,11 @@ class ElectionAfterSnapshotClusterTest {
     }
 
     /** Pauses the thread that installs a snapshot when it logs that it is about to replace the configuration. */
-    private final class PausedLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    private final class PausingLogAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {
             if (event.getMessage().contains("set new configuration")) {
-                pause.here();
+                pause.pauseIfArmed();
             }
         }
     }

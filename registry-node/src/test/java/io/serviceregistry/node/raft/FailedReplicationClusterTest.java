@@ -2,7 +2,7 @@ package io.serviceregistry.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.nio.file.Path;
@@ -24,37 +24,37 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replication from the leader n1 to n2 fails. Like a busy leader, n1 is never idle for its maximum election timeout. */
 class FailedReplicationClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
-    private final List<RaftMember> running = new ArrayList<>();
+    private final List<TestRaftMember> running = new ArrayList<>();
     private final CompletableFuture<AppendEntriesRequestProto> afterFailure = new CompletableFuture<>();
-    private RaftMembers group;
+    private TestRaftGroupConfig group;
 
     @BeforeEach
     void createGroup(@TempDir Path directory) {
-        group = new RaftMembers(directory, 2);
+        group = new TestRaftGroupConfig(directory, 2);
     }
 
     @AfterEach
     void stop() {
         CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
-        Concurrently.forEach(running, RaftMember::close);
+        Concurrently.forEach(running, TestRaftMember::close);
     }
 
     @Test
     void aVoterWhoseAppenderFailsIsNotTreatedAsJoining() {
         start("n2", 2);
-        RaftMember leader = start("n1", 2);
-        leader.lead();
+        TestRaftMember leader = start("n1", 2);
+        leader.becomeLeader();
 
         failNextAppend();
 
         assertThat(afterFailure)
-                .succeedsWithin(PATIENCE)
+                .succeedsWithin(MAX_WAIT)
                 .extracting(AppendEntriesRequestProto::getInitializing)
                 .isEqualTo(false);
-        assertThat(leader.propose(Fixtures.register("payments/p1"))).succeedsWithin(PATIENCE);
+        assertThat(leader.propose(Fixtures.register("payments/p1"))).succeedsWithin(MAX_WAIT);
     }
 
     @Test
@@ -70,13 +70,13 @@ class FailedReplicationClusterTest {
     }
 
     private void assertThatJoinFails() {
-        RaftMember leader = start("n1", 1);
-        leader.lead();
+        TestRaftMember leader = start("n1", 1);
+        leader.becomeLeader();
 
         assertThat(leader.node().changeVoters(leader.node().members(), group.all()))
-                .failsWithin(PATIENCE)
+                .failsWithin(MAX_WAIT)
                 .withThrowableOfType(ExecutionException.class);
-        assertThat(leader.node().members()).extracting(Member::id).containsExactly("n1");
+        assertThat(leader.node().members()).extracting(ClusterMember::id).containsExactly("n1");
     }
 
     private void failNextAppend() {
@@ -98,12 +98,12 @@ class FailedReplicationClusterTest {
                 .anyMatch(info -> info.getServer().getAddress().equals(group.address("n1")));
     }
 
-    private RaftMember start(String nodeId, int voters) {
+    private TestRaftMember start(String nodeId, int voters) {
         RaftSettings settings = group.settings(nodeId, TIMEOUT, TIMEOUT.multipliedBy(2));
-        RaftProperties properties = CalledElections.withoutRatisTimer(settings);
-        RaftServerConfigKeys.setStagingTimeout(properties, CalledElections.millis(TIMEOUT));
-        RaftMember member = new RaftMember(
-                CalledElections.withoutPromptElection(settings),
+        RaftProperties properties = ManualElections.withoutRatisTimer(settings);
+        RaftServerConfigKeys.setStagingTimeout(properties, ManualElections.millis(TIMEOUT));
+        TestRaftMember member = new TestRaftMember(
+                ManualElections.withoutPromptElection(settings),
                 group.all().subList(0, voters),
                 RatisNode.guards(nodeId),
                 properties);

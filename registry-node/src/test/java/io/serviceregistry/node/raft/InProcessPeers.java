@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.replication.Peers;
+import io.serviceregistry.node.replication.PeerTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -10,11 +10,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /** Calls other nodes without a network. Requests fail and responses are lost on partitioned links. */
-class InProcessPeers implements Peers {
+class InProcessPeers implements PeerTransport {
     private final String self;
-    private final RegistryGroup group;
+    private final TestReplicaGroup group;
 
-    InProcessPeers(String self, RegistryGroup group) {
+    InProcessPeers(String self, TestReplicaGroup group) {
         this.self = self;
         this.group = group;
     }
@@ -32,7 +32,7 @@ class InProcessPeers implements Peers {
     }
 
     @Override
-    public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
+    public CompletableFuture<ReadIndexResult> readIndex(String nodeId, long term, Duration timeout) {
         return call(nodeId, timeout, node -> node.readIndexes().readIndex(self, term));
     }
 
@@ -52,8 +52,8 @@ class InProcessPeers implements Peers {
     }
 
     private <A> CompletableFuture<A> call(
-            String nodeId, Duration timeout, Function<RegistryMember, CompletableFuture<A>> call) {
-        RegistryMember target = group.find(nodeId);
+            String nodeId, Duration timeout, Function<TestReplica, CompletableFuture<A>> call) {
+        TestReplica target = group.find(nodeId);
         CompletableFuture<A> answer = new CompletableFuture<>();
         if (target == null || !group.links().reaches(self, nodeId)) {
             return CompletableFuture.failedFuture(new TimeoutException(nodeId + " is not reached"));

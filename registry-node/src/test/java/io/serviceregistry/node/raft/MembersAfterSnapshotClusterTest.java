@@ -2,7 +2,8 @@ package io.serviceregistry.node.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.raft.storage.TestSnapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,14 +31,14 @@ class MembersAfterSnapshotClusterTest {
     @TempDir
     private Path directory;
 
-    private RaftMembers group;
-    private PlayedMembers leader;
-    private RaftMember follower;
+    private TestRaftGroupConfig group;
+    private FakeRaftMembers leader;
+    private TestRaftMember follower;
 
     @BeforeEach
     void start() {
-        group = new RaftMembers(directory, 3);
-        leader = new PlayedMembers(group, "n1");
+        group = new TestRaftGroupConfig(directory, 3);
+        leader = new FakeRaftMembers(group, "n1");
         startFollower();
     }
 
@@ -98,11 +99,11 @@ class MembersAfterSnapshotClusterTest {
     }
 
     private void startFollower() {
-        follower = new RaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
+        follower = new TestRaftMember(group.settings("n1", NEVER, NEVER.multipliedBy(2)), RatisNode.guards("n1"));
     }
 
     private InstallSnapshotRequestProto.Builder snapshot(long configurationIndex) throws IOException {
-        return Snapshots.inOneChunk(directory, TERM, SNAPSHOT)
+        return TestSnapshots.inOneChunk(directory, TERM, SNAPSHOT)
                 .setLastRaftConfigurationLogEntryProto(group.configuration(TERM, configurationIndex, "n1", "n2"));
     }
 
@@ -122,6 +123,6 @@ class MembersAfterSnapshotClusterTest {
     }
 
     private List<String> voters() {
-        return follower.node().members().stream().map(Member::id).toList();
+        return follower.node().members().stream().map(ClusterMember::id).toList();
     }
 }

@@ -3,7 +3,7 @@ package io.serviceregistry.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.io.IOException;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that members are identified by their ids, not by their addresses. */
 class MovedMembersClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
     /** Long enough that n1, the first leader, stays the leader while its followers are down. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(20);
@@ -38,83 +38,84 @@ class MovedMembersClusterTest {
     @TempDir
     private Path directory;
 
-    private final List<RaftMember> running = new ArrayList<>();
-    private final AtomicInteger strayed = new AtomicInteger();
+    private final List<TestRaftMember> running = new ArrayList<>();
+    private final AtomicInteger misdirected = new AtomicInteger();
 
     @AfterEach
     void stop() {
-        Concurrently.forEach(running, RaftMember::close);
+        Concurrently.forEach(running, TestRaftMember::close);
     }
 
     @Test
-    void aMemberThatStartsElsewhereIsFoundThereOnceTheLeaderHearsOfIt() {
-        RaftMembers members = new RaftMembers(directory, 3);
-        RaftMember n2 = start(members, "n2");
-        RaftMember n3 = start(members, "n3");
-        RaftMember n1 = start(members, "n1");
-        await().atMost(PATIENCE).until(n1::leads);
+    void theLeaderReachesAMemberAtItsNewAddress() {
+        TestRaftGroupConfig members = new TestRaftGroupConfig(directory, 3);
+        TestRaftMember n2 = start(members, "n2");
+        TestRaftMember n3 = start(members, "n3");
+        TestRaftMember n1 = start(members, "n1");
+        await().atMost(MAX_WAIT).until(n1::isReadyLeader);
         close(n2);
         close(n3);
         String elsewhere = members.move("n3");
-        RaftMember moved = start(members, "n3");
-        CompletableFuture<Result> written = n1.propose(Fixtures.register("payments/p1"));
+        TestRaftMember moved = start(members, "n3");
+        CompletableFuture<CommandResult> written = n1.propose(Fixtures.register("payments/p1"));
 
-        n1.hearsOfMove("n3", elsewhere);
+        n1.updateAddress("n3", elsewhere);
 
-        assertThat(written).succeedsWithin(PATIENCE);
-        await().atMost(PATIENCE).until(() -> moved.knows("payments/p1"));
+        assertThat(written).succeedsWithin(MAX_WAIT);
+        await().atMost(MAX_WAIT).until(() -> moved.hasInstance("payments/p1"));
     }
 
     @Test
-    void whatReachesTheWrongMemberDoesNotCountForTheRightOne() {
-        RaftMembers members = new RaftMembers(directory, 5);
+    void anAppendToTheWrongMemberDoesNotCountTowardsTheMajority() {
+        TestRaftGroupConfig members = new TestRaftGroupConfig(directory, 5);
         start(members, "n2");
-        RaftMember n3 = start(members, "n3");
-        RaftMember n1 = start(members, "n1");
-        await().atMost(PATIENCE).until(n1::leads);
+        TestRaftMember n3 = start(members, "n3");
+        TestRaftMember n1 = start(members, "n1");
+        await().atMost(MAX_WAIT).until(n1::isReadyLeader);
         close(n3);
 
-        n1.hearsOfMove("n3", members.address("n2"));
-        CompletableFuture<Result> written = n1.propose(Fixtures.register("payments/p1"));
-        await().atMost(PATIENCE).until(() -> strayed.get() > 1 || written.isDone());
+        n1.updateAddress("n3", members.address("n2"));
+        CompletableFuture<CommandResult> written = n1.propose(Fixtures.register("payments/p1"));
+        await().atMost(MAX_WAIT).until(() -> misdirected.get() > 1 || written.isDone());
 
         assertThat(written).as("with n1 and n2 alone of five").isNotDone();
     }
 
     @Test
-    void aCandidateLeavesAConnectionThatLeadsToTheWrongMember() throws IOException {
-        RaftMembers members = new RaftMembers(directory, 2);
+    void aCandidateClosesAConnectionToTheWrongMember() throws IOException {
+        TestRaftGroupConfig members = new TestRaftGroupConfig(directory, 2);
         try (ThrottledLink nameOfN2 = ThrottledLink.to(members.address("n1"))) {
             Duration timeout = Duration.ofMillis(300);
             List<ServerInterceptor> interceptors = new ArrayList<>(RatisNode.guards("n1"));
-            interceptors.add(new Strays("n1"));
-            RaftMember n1 = new RaftMember(members.settings("n1", timeout, timeout.multipliedBy(2)), interceptors);
+            interceptors.add(new MisdirectedCounter("n1"));
+            TestRaftMember n1 =
+                    new TestRaftMember(members.settings("n1", timeout, timeout.multipliedBy(2)), interceptors);
             running.add(n1);
-            n1.hearsOfMove("n2", nameOfN2.address());
-            await().atMost(PATIENCE).until(() -> strayed.get() > 0);
-            running.add(RaftMember.steady(
+            n1.updateAddress("n2", nameOfN2.address());
+            await().atMost(MAX_WAIT).until(() -> misdirected.get() > 0);
+            running.add(TestRaftMember.withManualElections(
                     members.settings("n2", timeout, timeout.multipliedBy(2)), RatisNode.guards("n2")));
 
-            nameOfN2.leadTo(members.address("n2"));
+            nameOfN2.redirectTo(members.address("n2"));
 
-            await().atMost(PATIENCE).until(n1::leads);
+            await().atMost(MAX_WAIT).until(n1::isReadyLeader);
         }
     }
 
-    private RaftMember start(RaftMembers members, String id) {
+    private TestRaftMember start(TestRaftGroupConfig members, String id) {
         RaftSettings settings = members.settings(id, ELECTION_TIMEOUT, ELECTION_TIMEOUT.plusSeconds(1));
         RaftProperties properties = RatisProperties.of(settings);
         Duration first = id.equals("n1") ? Duration.ofMillis(200) : ELECTION_TIMEOUT;
         Rpc.setFirstElectionTimeoutMin(properties, millis(first));
         Rpc.setFirstElectionTimeoutMax(properties, millis(first.plusMillis(100)));
         List<ServerInterceptor> interceptors = new ArrayList<>(RatisNode.guards(id));
-        interceptors.add(new Strays(id));
-        RaftMember member = new RaftMember(settings, settings.members(), interceptors, properties);
+        interceptors.add(new MisdirectedCounter(id));
+        TestRaftMember member = new TestRaftMember(settings, settings.members(), interceptors, properties);
         running.add(member);
         return member;
     }
 
-    private void close(RaftMember member) {
+    private void close(TestRaftMember member) {
         running.remove(member);
         member.close();
     }
@@ -124,10 +125,10 @@ class MovedMembersClusterTest {
     }
 
     /** Counts the messages that a member receives although they are addressed to another. */
-    private final class Strays implements ServerInterceptor {
+    private final class MisdirectedCounter implements ServerInterceptor {
         private final String nodeId;
 
-        Strays(String nodeId) {
+        MisdirectedCounter(String nodeId) {
             this.nodeId = nodeId;
         }
 
@@ -142,14 +143,14 @@ class MovedMembersClusterTest {
                                     .getReplyId()
                                     .toStringUtf8()
                                     .equals(nodeId)) {
-                        strayed.incrementAndGet();
+                        misdirected.incrementAndGet();
                     }
                     if (message instanceof RequestVoteRequestProto vote
                             && !vote.getServerRequest()
                                     .getReplyId()
                                     .toStringUtf8()
                                     .equals(nodeId)) {
-                        strayed.incrementAndGet();
+                        misdirected.incrementAndGet();
                     }
                     super.onMessage(message);
                 }

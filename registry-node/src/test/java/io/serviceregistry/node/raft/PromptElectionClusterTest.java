@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a dead leader is replaced within the maximum election timeout, not twice that time. */
 class PromptElectionClusterTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(60);
     private static final Duration MIN = Duration.ofMillis(200);
 
     /** Maximum election timeout. Short enough for a single clock step, because a longer step would count as a process pause. */
@@ -30,32 +30,34 @@ class PromptElectionClusterTest {
     @TempDir
     private Path directory;
 
-    private final List<RaftMember> running = new ArrayList<>();
+    private final List<TestRaftMember> running = new ArrayList<>();
 
     @AfterEach
     void stop() {
-        Concurrently.forEach(running, RaftMember::close);
+        Concurrently.forEach(running, TestRaftMember::close);
     }
 
     /** Ratis' own timers are disabled, and the follower's clock advances by little more than the maximum election timeout. */
     @Test
-    void theFollowerCallsTheElectionOnTime() {
-        RaftMembers members = new RaftMembers(directory, 3);
+    void theFollowerStartsTheElectionOnTime() {
+        TestRaftGroupConfig members = new TestRaftGroupConfig(directory, 3);
         ManualClock clock = new ManualClock();
         RaftSettings settings = members.settings("n2", MIN, MAX);
-        RaftProperties properties = CalledElections.withoutRatisTimer(settings);
-        Rpc.setRequestTimeout(properties, CalledElections.millis(PATIENCE)); // the pre-vote is not retried
-        RaftMember n1 = keep(RaftMember.steady(members.settings("n1", MIN, MAX), RatisNode.guards("n1")));
-        RaftMember n2 = keep(new RaftMember(settings, properties, clock));
-        RaftMember n3 = keep(RaftMember.steady(members.settings("n3", MIN, MAX), RatisNode.guards("n3")));
-        n1.lead();
-        assertThat(n1.propose(Fixtures.register("payments/p1"))).succeedsWithin(PATIENCE);
-        eventually(() -> assertThat(List.of(n2, n3)).allMatch(member -> member.knows("payments/p1")));
+        RaftProperties properties = ManualElections.withoutRatisTimer(settings);
+        Rpc.setRequestTimeout(properties, ManualElections.millis(MAX_WAIT)); // the pre-vote is not retried
+        TestRaftMember n1 =
+                keep(TestRaftMember.withManualElections(members.settings("n1", MIN, MAX), RatisNode.guards("n1")));
+        TestRaftMember n2 = keep(new TestRaftMember(settings, properties, clock));
+        TestRaftMember n3 =
+                keep(TestRaftMember.withManualElections(members.settings("n3", MIN, MAX), RatisNode.guards("n3")));
+        n1.becomeLeader();
+        assertThat(n1.propose(Fixtures.register("payments/p1"))).succeedsWithin(MAX_WAIT);
+        eventually(() -> assertThat(List.of(n2, n3)).allMatch(member -> member.hasInstance("payments/p1")));
 
         running.remove(n1);
         n1.close();
         eventually(() -> assertThat(List.of(n2, n3))
-                .allSatisfy(member -> assertThat(silence(member)).isGreaterThan(MAX)));
+                .allSatisfy(member -> assertThat(sinceLeaderContact(member)).isGreaterThan(MAX)));
         assertThat(n2.consensus().role()).isEqualTo(Role.FOLLOWER);
         n2.timer().execute(() -> {
             clock.advance(MAX); // between two polls of the election timer
@@ -64,12 +66,12 @@ class PromptElectionClusterTest {
                     n2.timer().schedule(() -> clock.advance(MIN.dividedBy(5)), MAX.toMillis(), TimeUnit.MILLISECONDS);
         });
 
-        eventually(() -> assertThat(n2.leads()).as("%s", n2).isTrue());
-        eventually(() -> assertThat(n2.wasToldReady()).isTrue());
+        eventually(() -> assertThat(n2.isReadyLeader()).as("%s", n2).isTrue());
+        eventually(() -> assertThat(n2.wasNotifiedReady()).isTrue());
     }
 
     /** Returns the time since the follower's last contact with its leader, as Ratis measures it. */
-    private static Duration silence(RaftMember follower) {
+    private static Duration sinceLeaderContact(TestRaftMember follower) {
         return Duration.ofMillis(follower.node()
                 .division()
                 .getInfo()
@@ -79,12 +81,12 @@ class PromptElectionClusterTest {
                 .getLastRpcElapsedTimeMs());
     }
 
-    private RaftMember keep(RaftMember member) {
+    private TestRaftMember keep(TestRaftMember member) {
         running.add(member);
         return member;
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(PATIENCE).untilAsserted(assertion);
+        await().atMost(MAX_WAIT).untilAsserted(assertion);
     }
 }

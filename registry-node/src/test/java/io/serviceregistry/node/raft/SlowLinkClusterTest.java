@@ -3,7 +3,8 @@ package io.serviceregistry.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.config.Member;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.raft.workaround.SnapshotTransfer;
 import io.serviceregistry.node.testkit.Concurrently;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LongForm;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The only voter n1 adds n2, which it reaches over a slow link. */
 class SlowLinkClusterTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
     private static final int INSTANCE_BYTES = 100_000;
     private static final long NO_SNAPSHOT = 100_000;
@@ -26,20 +27,20 @@ class SlowLinkClusterTest {
     @TempDir
     private Path directory;
 
-    private final List<RaftMember> running = new ArrayList<>();
-    private RaftMembers group;
-    private RaftMember leader;
+    private final List<TestRaftMember> running = new ArrayList<>();
+    private TestRaftGroupConfig group;
+    private TestRaftMember leader;
 
     @AfterEach
     void stop() {
-        Concurrently.forEach(running, RaftMember::close);
+        Concurrently.forEach(running, TestRaftMember::close);
     }
 
     @Test
     void aSnapshotArrivesAlthoughNoConnectionLastsLongEnough() throws IOException {
         startLeaderWithSnapshotOf(10);
 
-        RaftMember follower = addOver(new ThrottledLink(group.address("n2"), 1_000_000, 400_000), 10);
+        TestRaftMember follower = addOver(new ThrottledLink(group.address("n2"), 1_000_000, 400_000), 10);
 
         assertThat(follower.node().snapshotIndex()).isEqualTo(leader.node().snapshotIndex());
     }
@@ -49,12 +50,12 @@ class SlowLinkClusterTest {
     @LongForm
     void aSnapshotThatMakesProgressDoesNotTimeOut() throws IOException {
         startLeaderWithSnapshotOf(10);
-        long progress = leader.node().condition().progress();
+        long progress = leader.node().memberStatus().progress();
 
-        RaftMember follower = addOver(new ThrottledLink(group.address("n2"), 70_000, Long.MAX_VALUE), 10);
+        TestRaftMember follower = addOver(new ThrottledLink(group.address("n2"), 70_000, Long.MAX_VALUE), 10);
 
         assertThat(follower.node().snapshotIndex()).isEqualTo(leader.node().snapshotIndex());
-        assertThat(leader.node().condition().progress() - progress)
+        assertThat(leader.node().memberStatus().progress() - progress)
                 .as("the watchdog sees the chunks as progress")
                 .isGreaterThan(5 * INSTANCE_BYTES / SnapshotTransfer.CHUNK_BYTES);
     }
@@ -70,37 +71,37 @@ class SlowLinkClusterTest {
 
     private void startLeaderWithSnapshotOf(int instances) {
         startLeader(instances, instances);
-        await().atMost(PATIENCE)
+        await().atMost(MAX_WAIT)
                 .untilAsserted(() -> assertThat(leader.node().snapshotIndex()).isGreaterThanOrEqualTo(instances));
     }
 
     private void startLeader(int instances, long snapshotEntries) {
-        group = new RaftMembers(directory, 2);
+        group = new TestRaftGroupConfig(directory, 2);
         leader = start("n1", group.all().subList(0, 1), snapshotEntries);
-        leader.lead();
+        leader.becomeLeader();
         for (int i = 1; i <= instances; i++) {
             String value = i + "x".repeat(INSTANCE_BYTES);
             assertThat(leader.propose(Fixtures.register(
                             Fixtures.spec("payments/p" + i).withMetadata(Fixtures.metadata("filler", value)))))
-                    .succeedsWithin(PATIENCE);
+                    .succeedsWithin(MAX_WAIT);
         }
     }
 
-    private RaftMember addOver(ThrottledLink link, int instances) throws IOException {
+    private TestRaftMember addOver(ThrottledLink link, int instances) throws IOException {
         try (link) {
-            RaftMember follower = start("n2", List.of(), NO_SNAPSHOT);
-            leader.hearsOfMove("n2", link.address());
+            TestRaftMember follower = start("n2", List.of(), NO_SNAPSHOT);
+            leader.updateAddress("n2", link.address());
             var unused = leader.node().changeVoters(group.all().subList(0, 1), group.all());
-            await().atMost(PATIENCE)
-                    .untilAsserted(() ->
-                            assertThat(follower.knows("payments/p" + instances)).isTrue());
+            await().atMost(MAX_WAIT)
+                    .untilAsserted(() -> assertThat(follower.hasInstance("payments/p" + instances))
+                            .isTrue());
             return follower;
         }
     }
 
-    private RaftMember start(String id, List<Member> voters, long snapshotEntries) {
+    private TestRaftMember start(String id, List<ClusterMember> voters, long snapshotEntries) {
         RaftSettings settings = group.settings(id, ELECTION_TIMEOUT, ELECTION_TIMEOUT.multipliedBy(2), snapshotEntries);
-        RaftMember member = new RaftMember(settings, voters, RatisNode.guards(id));
+        TestRaftMember member = new TestRaftMember(settings, voters, RatisNode.guards(id));
         running.add(member);
         return member;
     }

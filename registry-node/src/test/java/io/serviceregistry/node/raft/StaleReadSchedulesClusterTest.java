@@ -1,12 +1,12 @@
 package io.serviceregistry.node.raft;
 
-import static io.serviceregistry.node.raft.RegistryGroup.LONG;
+import static io.serviceregistry.node.raft.TestReplicaGroup.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.replication.Peers.ReadIndexAnswer;
-import io.serviceregistry.node.replication.ReadBarrier;
+import io.serviceregistry.node.replication.PeerTransport.ReadIndexResult;
+import io.serviceregistry.node.replication.read.ReadBarrier;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LongForm;
 import java.nio.file.Path;
@@ -31,11 +31,11 @@ class StaleReadSchedulesClusterTest {
     @TempDir
     private Path directory;
 
-    private RegistryGroup group;
+    private TestReplicaGroup group;
 
     @BeforeEach
     void open() {
-        group = new RegistryGroup(directory, 5, Duration.ofMillis(1_000), Duration.ofMillis(1_300));
+        group = new TestReplicaGroup(directory, 5, Duration.ofMillis(1_000), Duration.ofMillis(1_300));
     }
 
     @AfterEach
@@ -45,9 +45,9 @@ class StaleReadSchedulesClusterTest {
 
     /** Simulated bug: the leader does not confirm with a quorum that its term is still current. */
     @Test
-    void aLeaderThatWasDeposedDoesNotAnswer() {
+    void aDeposedLeaderServesNoStaleRead() {
         start();
-        RegistryMember deposed = group.member("n1");
+        TestReplica deposed = group.member("n1");
         ReadBarrier trusting = deposed.barrier(deposed.member().consensus(), new TrustingPeers(deposed));
 
         group.isolate("n1");
@@ -58,7 +58,7 @@ class StaleReadSchedulesClusterTest {
         assertThat(done(trusting.await(LONG))).matches(view -> !has(view, WRITE), "stale");
         assertThat(read).isNotDone();
 
-        group.links().mend();
+        group.links().heal();
         assertThat(done(read)).matches(view -> has(view, WRITE), "has what was acknowledged before it");
     }
 
@@ -66,15 +66,15 @@ class StaleReadSchedulesClusterTest {
     @Test
     void aFollowerThatMissedAChangeOfVotersDoesNotCountThem() {
         start("n2");
-        RegistryMember behind = group.member("n2");
+        TestReplica behind = group.member("n2");
         CountingPeers countingPeers = new CountingPeers(behind);
         ReadBarrier counting = behind.barrier(behind.member().consensus(), countingPeers);
 
-        List.of("n1", "n3", "n4", "n5").forEach(other -> group.links().cutRaft("n2", other));
+        List.of("n1", "n3", "n4", "n5").forEach(other -> group.links().blockRaft("n2", other));
         List.of("n4", "n5").forEach(group::startJoining);
         group.changeVoters(List.of("n1", "n2", "n3", "n4", "n5"));
         for (String one : List.of("n1", "n2")) {
-            List.of("n3", "n4", "n5").forEach(other -> group.links().cut(one, other));
+            List.of("n3", "n4", "n5").forEach(other -> group.links().block(one, other));
         }
         awaitAnotherLeader();
         acknowledge("n3");
@@ -84,11 +84,11 @@ class StaleReadSchedulesClusterTest {
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(countingPeers.counted).isTrue());
         // The follower reconnects to its former leader, and catches up with that leader's log.
-        group.links().mendRaft("n1", "n2");
+        group.links().healRaft("n1", "n2");
         assertThat(done(counted)).matches(view -> !has(view, WRITE), "stale");
         assertThat(read).isNotDone();
 
-        group.links().mend();
+        group.links().heal();
         assertThat(done(read)).matches(view -> has(view, WRITE), "has what was acknowledged before it");
     }
 
@@ -96,13 +96,13 @@ class StaleReadSchedulesClusterTest {
     @Test
     void aReadThatArrivesDuringARoundWaitsForTheNext() {
         start("n2");
-        RegistryMember follower = group.member("n2");
-        HeldAnswers held = new HeldAnswers(follower);
+        TestReplica follower = group.member("n2");
+        DelayingPeers held = new DelayingPeers(follower);
         ReadBarrier barrier = follower.barrier(follower.member().consensus(), held);
 
         CompletableFuture<CatalogView> first = barrier.await(LONG);
-        await().atMost(LONG).untilAsserted(() -> assertThat(held.answered()).isTrue());
-        List.of("n1", "n3").forEach(other -> group.links().cutRaft("n2", other));
+        await().atMost(LONG).untilAsserted(() -> assertThat(held.hasResponded()).isTrue());
+        List.of("n1", "n3").forEach(other -> group.links().blockRaft("n2", other));
         acknowledge("n1");
         CompletableFuture<CatalogView> second = barrier.await(LONG);
         CompletableFuture<CatalogView> joined = first;
@@ -110,13 +110,13 @@ class StaleReadSchedulesClusterTest {
         assertThat(done(joined)).matches(view -> !has(view, WRITE), "stale for who came later");
         assertThat(second).isNotDone();
 
-        group.links().mend();
+        group.links().heal();
         assertThat(done(second)).matches(view -> has(view, WRITE), "has what was acknowledged before it");
     }
 
     /** Starts three voters, and waits until each serves reads. */
-    private void start(String... patientFollowers) {
-        group.startSlow(3, patientFollowers);
+    private void start(String... slowFollowers) {
+        group.startSlow(3, slowFollowers);
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(group.running())
                         .allSatisfy(node -> assertThat(node.read(LONG)).succeedsWithin(LONG)));
@@ -125,8 +125,9 @@ class StaleReadSchedulesClusterTest {
     private void awaitAnotherLeader() {
         await().atMost(LONG)
                 .untilAsserted(() -> assertThat(group.running())
-                        .anyMatch(node -> node.member().leads() && !node.id().equals("n1")));
-        assertThat(group.member("n1").member().leads())
+                        .anyMatch(node ->
+                                node.member().isReadyLeader() && !node.id().equals("n1")));
+        assertThat(group.member("n1").member().isReadyLeader())
                 .as("n1 does not know it yet")
                 .isTrue();
     }
@@ -146,9 +147,9 @@ class StaleReadSchedulesClusterTest {
 
     /** Fake peers that report this node's own term without contacting the other nodes. */
     private final class TrustingPeers extends InProcessPeers {
-        private final RegistryMember self;
+        private final TestReplica self;
 
-        TrustingPeers(RegistryMember self) {
+        TrustingPeers(TestReplica self) {
             super(self.id(), group);
             this.self = self;
         }
@@ -161,16 +162,16 @@ class StaleReadSchedulesClusterTest {
 
     /** Fake peers that return the leader's commit index, and count the quorum locally among the voters in this node's configuration. */
     private final class CountingPeers extends InProcessPeers {
-        private final RegistryMember self;
+        private final TestReplica self;
         private volatile boolean counted;
 
-        CountingPeers(RegistryMember self) {
+        CountingPeers(TestReplica self) {
             super(self.id(), group);
             this.self = self;
         }
 
         @Override
-        public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
+        public CompletableFuture<ReadIndexResult> readIndex(String nodeId, long term, Duration timeout) {
             var voters = self.member().consensus().committedVoters().orElseThrow();
             long atTerm = voters.stream()
                     .filter(voter -> voter.equals(self.id()) || group.links().reaches(self.id(), voter))
@@ -179,22 +180,22 @@ class StaleReadSchedulesClusterTest {
             long index = group.member(nodeId).member().consensus().commitIndex();
             counted = 2 * atTerm > voters.size();
             return CompletableFuture.completedFuture(
-                    counted ? new ReadIndexAnswer.Index(index) : new ReadIndexAnswer.Retry());
+                    counted ? new ReadIndexResult.Index(index) : new ReadIndexResult.Retry());
         }
     }
 
     /** Peers that delay the leader's first read index response. */
-    private final class HeldAnswers extends InProcessPeers {
-        private final AtomicReference<CompletableFuture<ReadIndexAnswer>> first = new AtomicReference<>();
+    private final class DelayingPeers extends InProcessPeers {
+        private final AtomicReference<CompletableFuture<ReadIndexResult>> first = new AtomicReference<>();
         private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-        HeldAnswers(RegistryMember self) {
+        DelayingPeers(TestReplica self) {
             super(self.id(), group);
         }
 
-        boolean answered() {
-            CompletableFuture<ReadIndexAnswer> answer = first.get();
-            return answer != null && answer.isDone();
+        boolean hasResponded() {
+            CompletableFuture<ReadIndexResult> response = first.get();
+            return response != null && response.isDone();
         }
 
         void release() {
@@ -202,9 +203,11 @@ class StaleReadSchedulesClusterTest {
         }
 
         @Override
-        public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
-            CompletableFuture<ReadIndexAnswer> answer = super.readIndex(nodeId, term, timeout);
-            return first.compareAndSet(null, answer) ? answer.thenCombine(released, (index, late) -> index) : answer;
+        public CompletableFuture<ReadIndexResult> readIndex(String nodeId, long term, Duration timeout) {
+            CompletableFuture<ReadIndexResult> response = super.readIndex(nodeId, term, timeout);
+            return first.compareAndSet(null, response)
+                    ? response.thenCombine(released, (index, late) -> index)
+                    : response;
         }
     }
 }

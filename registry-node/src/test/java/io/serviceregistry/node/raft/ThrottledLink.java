@@ -27,7 +27,7 @@ public final class ThrottledLink implements AutoCloseable {
     private volatile InetSocketAddress target;
 
     ThrottledLink(String target, int bytesPerSecond, long bytesPerConnection) throws IOException {
-        leadTo(target);
+        redirectTo(target);
         int perTick = bytesPerSecond / TICKS_PER_SECOND;
         var ticks = ticker.scheduleAtFixedRate(
                 () -> bandwidth.release(bandwidth.availablePermits() < PACKET_BYTES ? perTick : 0),
@@ -52,8 +52,8 @@ public final class ThrottledLink implements AutoCloseable {
     }
 
     /** Changes the target of new connections, as a DNS update does. */
-    void leadTo(String address) {
-        target = RaftMembers.socket(address);
+    void redirectTo(String address) {
+        target = TestRaftGroupConfig.socket(address);
     }
 
     private void accept(long bytesPerConnection) {

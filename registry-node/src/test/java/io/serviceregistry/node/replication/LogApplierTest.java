@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
@@ -21,46 +21,47 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the order in which an applied entry is verified, published, reported and completed. */
 class LogApplierTest {
-    private final List<String> told = new ArrayList<>();
-    private final Views views =
-            new Views(new CatalogView(new RegistryState(StateImage.empty()).image()), Runnable::run);
+    private final List<String> events = new ArrayList<>();
+    private final ViewPublisher views =
+            new ViewPublisher(new CatalogView(new RegistryState(StateImage.empty()).image()), Runnable::run);
     private boolean trusted = true;
-    private final LogApplier applier = new LogApplier(views, new Ears(), new Judge(), FeatureLevel.NEWEST);
+    private final LogApplier applier =
+            new LogApplier(views, new RecordingListener(), new RecordingVerifier(), FeatureLevel.NEWEST);
 
     @Test
-    void anEntryIsJudgedThenSeenThenToldThenAnswered() {
-        CompletableFuture<List<Result>> proposer = new CompletableFuture<>();
-        var unused = proposer.thenRun(() -> told.add("answered, seen " + seen()));
+    void verifiesThenPublishesThenNotifiesThenCompletes() {
+        CompletableFuture<List<CommandResult>> proposer = new CompletableFuture<>();
+        var unused = proposer.thenRun(() -> events.add("answered, seen " + publishedRevision()));
 
         applier.apply(1, 1, entry(Fixtures.register("payments/p1"), Fixtures.register("payments/p2")), proposer, true);
 
-        assertThat(told).containsExactly("judged 2, seen 0", "changed to [1, 2], seen 2", "answered, seen 2");
+        assertThat(events).containsExactly("judged 2, seen 0", "changed to [1, 2], seen 2", "answered, seen 2");
         assertThat(proposer.join()).hasSize(2);
     }
 
     @Test
-    void whatOthersProposedIsToldTogetherWhileMoreIsThereToApply() {
+    void batchesNotificationsWhileApplyingABacklog() {
         applier.apply(1, 1, entry(Fixtures.register("payments/p1")), null, true);
         applier.apply(1, 2, entry(Fixtures.register("payments/p2")), null, true);
-        assertThat(told).noneMatch(each -> each.startsWith("changed"));
+        assertThat(events).noneMatch(each -> each.startsWith("changed"));
 
         applier.apply(1, 3, entry(Fixtures.register("payments/p3")), null, false);
 
-        assertThat(told).last().isEqualTo("changed to [1, 2, 3], seen 3");
+        assertThat(events).last().isEqualTo("changed to [1, 2, 3], seen 3");
     }
 
     @Test
-    void whatWasNotToldYetIsToldBeforeAnEntryThatChangesNothing() {
+    void flushesPendingNotificationsOnAnInternalEntry() {
         applier.apply(1, 1, entry(Fixtures.register("payments/p1")), null, true);
         applier.skipTo(1, 2);
 
-        assertThat(told).last().isEqualTo("changed to [1], seen 1");
+        assertThat(events).last().isEqualTo("changed to [1], seen 1");
     }
 
     @Test
-    void whatAStateThatCountsAsWrongMadeOfAnEntryIsToldToNobody() {
+    void withholdsResultsOfADivergedState() {
         trusted = false;
-        CompletableFuture<List<Result>> proposer = new CompletableFuture<>();
+        CompletableFuture<List<CommandResult>> proposer = new CompletableFuture<>();
 
         applier.apply(1, 1, entry(Fixtures.register("payments/p1")), proposer, true);
 
@@ -68,34 +69,34 @@ class LogApplierTest {
     }
 
     @Test
-    void aStateOfALevelThatTheNodeDoesNotUnderstandIsNeverSeen() {
-        LogApplier older = new LogApplier(views, new Ears(), new Judge(), FeatureLevel.FIRST);
+    void neverPublishesAnUnsupportedFeatureLevel() {
+        LogApplier older = new LogApplier(views, new RecordingListener(), new RecordingVerifier(), FeatureLevel.FIRST);
 
         assertThatThrownBy(() -> older.apply(1, 1, entry(new RaiseFeatureLevel(1, FeatureLevel.NEWEST)), null, false))
-                .isInstanceOf(NewerLevelException.class);
+                .isInstanceOf(UnsupportedFeatureLevelException.class);
 
-        assertThat(told).isEmpty();
+        assertThat(events).isEmpty();
         assertThat(views.current().image().featureLevel()).isEqualTo(FeatureLevel.FIRST);
     }
 
-    private long seen() {
+    private long publishedRevision() {
         return views.current().image().revision();
     }
 
-    private static Entry entry(Command... commands) {
-        return new Entry(
+    private static LogEntry entry(Command... commands) {
+        return new LogEntry(
                 1,
                 1_000,
                 List.of(commands).stream().map(LoggedCommand::internal).toList());
     }
 
-    private final class Judge implements StateJudge {
+    private final class RecordingVerifier implements StateVerifier {
         @Override
-        public void restored(StateImage image) {}
+        public void onRestore(StateImage image) {}
 
         @Override
-        public void applied(StateImage image) {
-            told.add("judged " + image.revision() + ", seen " + seen());
+        public void onApply(StateImage image) {
+            events.add("judged " + image.revision() + ", seen " + publishedRevision());
         }
 
         @Override
@@ -104,24 +105,25 @@ class LogApplierTest {
         }
 
         @Override
-        public long agreedIndex() {
+        public long verifiedIndex() {
             return 0;
         }
     }
 
-    private final class Ears implements ApplyListener {
+    private final class RecordingListener implements ApplyListener {
         @Override
-        public void changed(List<ChangeSet> changes) {
-            told.add("changed to " + changes.stream().map(ChangeSet::revision).toList() + ", seen " + seen());
+        public void onChanges(List<ChangeSet> changes) {
+            events.add("changed to " + changes.stream().map(ChangeSet::revision).toList() + ", seen "
+                    + publishedRevision());
         }
 
         @Override
-        public void restored(CatalogView view) {}
+        public void onRestore(CatalogView view) {}
 
         @Override
-        public void leaderChanged(String leaderId) {}
+        public void onLeaderChange(String leaderId) {}
 
         @Override
-        public void leaderReady() {}
+        public void onLeaderReady() {}
     }
 }

@@ -14,10 +14,10 @@ class DivergenceSimulation {
     private static final int SEEDS = 60;
 
     @Test
-    void aDamagedNodeIsFoundAndServesNobodyAndTheOthersGoOn() {
+    void detectsAndQuarantinesACorruptedNodeWhileOthersServe() {
         List<Long> foundAfter = new ArrayList<>();
         for (long seed : SimSeeds.forRun(SEEDS)) {
-            long entries = SimSeeds.runDamaged(DivergenceSimulation.class, seed);
+            long entries = SimSeeds.runWithCorruption(DivergenceSimulation.class, seed);
             if (entries >= 0) {
                 foundAfter.add(entries);
             }

@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
 class RegistrySimulation {
 
     @Test
-    void keepsItsPromisesOnBadDays() {
+    void upholdsAllGuaranteesUnderFaults() {
         for (long seed : SimSeeds.forRun(100)) {
             SimSeeds.run(RegistrySimulation.class, seed, SimBug.NONE);
         }
     }
 
     @Test
-    void tellsTheSameStoryOfASeedTwice() {
+    void isDeterministicForASeed() {
         for (long seed = 1; seed <= 5; seed++) {
-            SimWitness first = SimSeeds.run(RegistrySimulation.class, seed, SimBug.NONE);
-            SimWitness second = SimSeeds.run(RegistrySimulation.class, seed, SimBug.NONE);
+            SimInvariantChecker first = SimSeeds.run(RegistrySimulation.class, seed, SimBug.NONE);
+            SimInvariantChecker second = SimSeeds.run(RegistrySimulation.class, seed, SimBug.NONE);
 
             assertThat(second).hasToString(first.toString());
         }

@@ -1,29 +1,29 @@
 package io.serviceregistry.node.sim;
 
-import io.serviceregistry.node.boot.HeldBackDecisions;
+import io.serviceregistry.node.boot.StaleTermReplicator;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.DeregisterInstance;
-import io.serviceregistry.node.core.command.Entry;
-import io.serviceregistry.node.core.command.EntryHeader;
 import io.serviceregistry.node.core.command.ExpireLeases;
+import io.serviceregistry.node.core.command.LogEntry;
+import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RenewLeases;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.replica.PlantedReplica;
+import io.serviceregistry.node.replica.ReplicaBugInjector;
 import io.serviceregistry.node.replica.ReplicaState;
-import io.serviceregistry.node.replication.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.Replicator;
+import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,15 +37,15 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bugs that can be injected to show that the simulation detects them. Each overrides some of the {@link SimParts} and lists guarantees from
+ * Bugs that can be injected to show that the simulation detects them. Each overrides some of the {@link SimBugHooks} and lists guarantees from
  * docs/concepts/guarantees.md, one of which must then be violated. Constants that list none are controls.
  */
-enum SimBug implements SimParts {
+enum SimBug implements SimBugHooks {
     NONE("none"),
-    HELD_BACK_DECISIONS("none, but decisions of an old term reach the log in the next") {
+    DELAYED_LEADER_COMMANDS("none, but decisions of an old term reach the log in the next") {
         @Override
         public Replicator replicator(SimNode node) {
-            return new HeldBackDecisions(node.raft(), node.views());
+            return new StaleTermReplicator(node.raft(), node.views());
         }
     },
 
@@ -56,20 +56,20 @@ enum SimBug implements SimParts {
             return 0;
         }
     },
-    CLOCK_MAKES_UP_PAUSES("registry time makes up for pauses", "NoEarlyExpiry") {
+    CLOCK_COUNTS_PAUSES("registry time makes up for pauses", "NoEarlyExpiry") {
         @Override
         public Replicator replicator(SimNode node) {
-            return new SimAlteredLog(node.raft(), new SimEagerClock(node), UnaryOperator.identity());
+            return new TamperingReplicator(node.raft(), new PauseCountingClock(node), UnaryOperator.identity());
         }
     },
     WALL_TIME("registry time is the leader's wall clock", "NoEarlyExpiry") {
         @Override
         public Replicator replicator(SimNode node) {
-            UnaryOperator<Entry> byWallClock = entry -> new Entry(
+            UnaryOperator<LogEntry> byWallClock = entry -> new LogEntry(
                     entry.proposerTerm(),
                     Math.max(entry.timeMillis(), Math.min(node.wallMillis(), node.latestTimeMillis())),
                     entry.commands());
-            return new SimAlteredLog(node.raft(), byWallClock, UnaryOperator.identity());
+            return new TamperingReplicator(node.raft(), byWallClock, UnaryOperator.identity());
         }
     },
     EXPIRY_NOT_CHECKED_AGAIN("apply does not look again at a lease that is to expire", "NoEarlyExpiry") {
@@ -92,12 +92,12 @@ enum SimBug implements SimParts {
     OLD_TERM_EXPIRES("expiries of an old term count", "NoEarlyExpiry") {
         @Override
         public Replicator replicator(SimNode node) {
-            return HELD_BACK_DECISIONS.replicator(node);
+            return DELAYED_LEADER_COMMANDS.replicator(node);
         }
 
         @Override
-        public EntryHeader header(EntryHeader header) {
-            return new EntryHeader(header.term(), header.logIndex(), header.term(), header.timeMillis());
+        public LogEntryHeader header(LogEntryHeader header) {
+            return new LogEntryHeader(header.term(), header.logIndex(), header.term(), header.timeMillis());
         }
 
         @Override
@@ -110,7 +110,7 @@ enum SimBug implements SimParts {
     },
     RENEWALS_LOST("one in ten renewals is lost", "NoEarlyExpiry") {
         @Override
-        public boolean loses(SimNode node) {
+        public boolean dropsRenewal(SimNode node) {
             return node.world().oneIn(10);
         }
     },
@@ -127,14 +127,14 @@ enum SimBug implements SimParts {
     },
     NEW_LEASES_NOT_INDEXED("new leases do not reach the expiry index", "EventualExpiry") {
         @Override
-        public void made(ReplicaState state) {
-            PlantedReplica.hideChangesFromTheExpirer(state);
+        public void onStateCreated(ReplicaState state) {
+            ReplicaBugInjector.hideChangesFromTheExpirer(state);
         }
     },
     EXPIRIES_LOST("what the leader decides to expire does not reach the log", "EventualExpiry") {
         @Override
         public Replicator replicator(SimNode node) {
-            UnaryOperator<Entry> withoutExpiries = entry -> new Entry(
+            UnaryOperator<LogEntry> withoutExpiries = entry -> new LogEntry(
                     entry.proposerTerm(),
                     entry.timeMillis(),
                     entry.commands().stream()
@@ -142,7 +142,7 @@ enum SimBug implements SimParts {
                                     ? LoggedCommand.internal(new ExpireLeases(expire.proposerTerm(), List.of()))
                                     : logged)
                             .toList());
-            return new SimAlteredLog(node.raft(), withoutExpiries, UnaryOperator.identity());
+            return new TamperingReplicator(node.raft(), withoutExpiries, UnaryOperator.identity());
         }
     },
     LAPSED_STAYS_LAPSED("a renewal does not revive a lapsed instance", "FencedAfterExpiry") {
@@ -156,7 +156,7 @@ enum SimBug implements SimParts {
                     .map(at -> renewal.leaseId((int) at))
                     .filter(leaseId -> view.findLease(leaseId)
                             .flatMap(lease -> view.find(lease.key()))
-                            .filter(found -> found.instance().lapsed())
+                            .filter(found -> found.instance().expired())
                             .isEmpty())
                     .toArray();
             return as(logged, new RenewLeases(alive));
@@ -167,9 +167,10 @@ enum SimBug implements SimParts {
             "FencedAfterExpiry",
             "FencedAfterReplacement") {
         @Override
-        public Result result(Command command, Result result) {
-            return result.outcome() instanceof Outcome.Renewed renewed
-                    ? new Result(result.position(), new Outcome.Renewed(renewed.recovered(), List.of(), List.of()))
+        public CommandResult result(Command command, CommandResult result) {
+            return result.outcome() instanceof CommandOutcome.Renewed renewed
+                    ? new CommandResult(
+                            result.position(), new CommandOutcome.Renewed(renewed.recovered(), List.of(), List.of()))
                     : result;
         }
     },
@@ -191,19 +192,19 @@ enum SimBug implements SimParts {
                     : List.of(logged);
         }
     },
-    LEASE_IDS_USED_AGAIN(
+    LEASE_IDS_REUSED(
             "the number of a lease that was the newest is given again when it has ended", "FencedAfterReplacement") {
         @Override
-        public StateImage applied(StateImage image) {
-            return SimImages.withLeasesCountedAnew(image);
+        public StateImage alterImage(StateImage image) {
+            return AlteredImages.withRecomputedNextLeaseId(image);
         }
     },
 
     // Bugs in reads.
     READ_WITHOUT_BARRIER("a read is answered from the state at hand", "Linearizable") {
         @Override
-        public SimReads reads(CoalescedReadBarrier barrier, SimNode node) {
-            return new SimReads(barrier) {
+        public SimReadBarrier reads(CoalescedReadBarrier barrier, SimNode node) {
+            return new SimReadBarrier(barrier) {
                 @Override
                 public CompletableFuture<CatalogView> await(Duration budget) {
                     return CompletableFuture.completedFuture(node.views().current());
@@ -213,16 +214,16 @@ enum SimBug implements SimParts {
     },
     READ_JOINS_ROUND("a read is served by a round that was under way when it arrived", "Linearizable") {
         @Override
-        public SimReads reads(CoalescedReadBarrier barrier, SimNode node) {
-            return new SimReads(barrier) {
-                private @Nullable CompletableFuture<CatalogView> underWay;
+        public SimReadBarrier reads(CoalescedReadBarrier barrier, SimNode node) {
+            return new SimReadBarrier(barrier) {
+                private @Nullable CompletableFuture<CatalogView> running;
 
                 @Override
                 public CompletableFuture<CatalogView> await(Duration budget) {
-                    CompletableFuture<CatalogView> round = underWay;
+                    CompletableFuture<CatalogView> round = running;
                     if (round == null || round.isDone()) {
                         round = super.await(budget);
-                        underWay = round;
+                        running = round;
                     }
                     return round;
                 }
@@ -242,12 +243,12 @@ enum SimBug implements SimParts {
     },
     LEADER_LEASE("a leader that heard a majority within the longest election timeout asks nobody", "Linearizable") {
         @Override
-        public SimReads reads(CoalescedReadBarrier barrier, SimNode node) {
-            return new SimReads(barrier) {
+        public SimReadBarrier reads(CoalescedReadBarrier barrier, SimNode node) {
+            return new SimReadBarrier(barrier) {
                 @Override
                 public CompletableFuture<CatalogView> await(Duration budget) {
                     SimRaft raft = node.raft();
-                    return raft.isLeaderReady() && raft.hasHeardMajorityWithin(SimRaft.ELECTION_MAX_MILLIS)
+                    return raft.isLeaderReady() && raft.hasQuorumWithin(SimRaft.ELECTION_MAX_MILLIS)
                             ? node.views().awaitIndex(raft.commitIndex())
                             : super.await(budget);
                 }
@@ -259,25 +260,25 @@ enum SimBug implements SimParts {
         public SimPeers peers(SimNetwork network, SimNode self) {
             return new SimPeers(network, self) {
                 @Override
-                public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
+                public CompletableFuture<ReadIndexResult> readIndex(String nodeId, long term, Duration timeout) {
                     return network.call(
                             self,
                             self.other(nodeId),
                             timeout.toNanos(),
-                            asked -> CompletableFuture.completedFuture(
-                                    asked.raft().role() == Role.LEADER
-                                                    && asked.raft().isLeaderReady()
-                                            ? new ReadIndexAnswer.Index(
-                                                    asked.raft().commitIndex())
-                                            : new ReadIndexAnswer.Retry()));
+                            leader -> CompletableFuture.completedFuture(
+                                    leader.raft().role() == Role.LEADER
+                                                    && leader.raft().isLeaderReady()
+                                            ? new ReadIndexResult.Index(
+                                                    leader.raft().commitIndex())
+                                            : new ReadIndexResult.Retry()));
                 }
             };
         }
     },
     AGE_FROM_THE_END("the age of a local read counts from the end of the barrier", "LabelledReads") {
         @Override
-        public SimReads reads(CoalescedReadBarrier barrier, SimNode node) {
-            return new SimReads(barrier) {
+        public SimReadBarrier reads(CoalescedReadBarrier barrier, SimNode node) {
+            return new SimReadBarrier(barrier) {
                 private long endedNanos;
 
                 @Override
@@ -299,20 +300,21 @@ enum SimBug implements SimParts {
     },
 
     // Bugs in request deduplication and responses.
-    REQUESTS_FORGOTTEN("outcomes of requests are not remembered", "ExactlyOnce") {
+    NO_DEDUPLICATION("outcomes of requests are not remembered", "ExactlyOnce") {
         @Override
         public List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {
             return List.of(new LoggedCommand(null, logged.notAfterMillis(), logged.command()));
         }
     },
-    REPEATED_UNDER_A_NEW_ID("a client repeats what is in doubt under a new id", "ExactlyOnce") {
+    RETRIED_WITH_A_NEW_ID("a client repeats what is in doubt under a new id", "ExactlyOnce") {
         @Override
-        public RequestId repeated(RequestId request, LongSupplier nextSequence) {
+        public RequestId retryId(RequestId request, LongSupplier nextSequence) {
             return new RequestId(
-                    request.clientId(), nextSequence.getAsLong(), request.lowestUnanswered(), request.issuedAtMillis());
+                    request.clientId(), nextSequence.getAsLong(), request.lowestPending(), request.issuedAtMillis());
         }
     },
-    NO_ANSWER_IS_TAKEN_FOR_NO("a forwarded write that is not answered is said not to be in the log", "HonestErrors") {
+    TIMEOUT_REPORTED_AS_NOT_PROPOSED(
+            "a forwarded write that is not answered is said not to be in the log", "HonestErrors") {
         @Override
         public SimPeers peers(SimNetwork network, SimNode self) {
             return new SimPeers(network, self) {
@@ -327,11 +329,11 @@ enum SimBug implements SimParts {
             };
         }
     },
-    ANSWERS_MIXED_UP("the answers of an entry are given in the reverse order", "AckedMeansDurable") {
+    RESULTS_REVERSED("the answers of an entry are given in the reverse order", "AckedMeansDurable") {
         @Override
         public Replicator replicator(SimNode node) {
-            return new SimAlteredLog(node.raft(), UnaryOperator.identity(), results -> {
-                List<Result> reverse = new ArrayList<>(results);
+            return new TamperingReplicator(node.raft(), UnaryOperator.identity(), results -> {
+                List<CommandResult> reverse = new ArrayList<>(results);
                 Collections.reverse(reverse);
                 return reverse;
             });
@@ -342,8 +344,8 @@ enum SimBug implements SimParts {
     COMMITTED_BY_A_MINORITY(
             "a leader commits what half of the voters hold", "AckedMeansDurable", "SameDigestAtSameIndex") {
         @Override
-        public boolean isCommitted(int held, int voters) {
-            return held >= voters / 2;
+        public boolean isCommitted(int acks, int voters) {
+            return acks >= voters / 2;
         }
     },
     APPLIED_BEFORE_COMMITTED(
@@ -352,15 +354,15 @@ enum SimBug implements SimParts {
             "SameDigestAtSameIndex",
             "Linearizable") {
         @Override
-        public long followed(long committed, long matched) {
+        public long followerCommitIndex(long committed, long matched) {
             return matched;
         }
     },
     ENTRIES_NOT_ON_DISK(
             "a crash takes the entries of the last 200 ms along", "AckedMeansDurable", "SameDigestAtSameIndex") {
         @Override
-        public void crashed(SimNode node) {
-            node.raft().forgetSince(node.world().nowNanos() - 200 * SimWorld.MILLI, node.imageIndex());
+        public void onCrash(SimNode node) {
+            node.raft().dropEntriesSince(node.world().nowNanos() - 200 * SimWorld.MILLI, node.imageIndex());
         }
     },
     ONE_NODE_DIFFERS("one node applies no updates", "SameDigestAtSameIndex") {
@@ -373,39 +375,39 @@ enum SimBug implements SimParts {
     },
     ORDER_DIFFERS("one node applies the commands of an entry in the reverse order", "SameDigestAtSameIndex") {
         @Override
-        public int commandAt(SimNode node, int turn, int commands) {
-            return node.id().equals("n2") ? commands - 1 - turn : turn;
+        public int commandAt(SimNode node, int position, int commands) {
+            return node.id().equals("n2") ? commands - 1 - position : position;
         }
     },
     REQUESTS_NOT_IN_SNAPSHOT("the table of requests is not in the snapshot", "SameDigestAtSameIndex") {
         @Override
-        public StateImage restored(StateImage kept) {
-            return SimImages.withoutRequests(kept);
+        public StateImage alterSnapshot(StateImage snapshot) {
+            return AlteredImages.withoutRequests(snapshot);
         }
     },
     GRACE_NOT_IN_SNAPSHOT("the grace is not in the snapshot", "SameDigestAtSameIndex") {
         @Override
-        public StateImage restored(StateImage kept) {
-            return SimImages.withoutGrace(kept);
+        public StateImage alterSnapshot(StateImage snapshot) {
+            return AlteredImages.withoutGrace(snapshot);
         }
     };
 
-    private final String what;
-    private final Set<String> breaks;
+    private final String description;
+    private final Set<String> violates;
 
-    SimBug(String what, String... breaks) {
-        this.what = what;
-        this.breaks = Set.of(breaks);
+    SimBug(String description, String... violates) {
+        this.description = description;
+        this.violates = Set.of(violates);
     }
 
     /** Returns a description of the bug. */
-    String what() {
-        return what;
+    String description() {
+        return description;
     }
 
     /** Returns the guarantees of which the bug must violate at least one; empty for a control. */
-    Set<String> breaks() {
-        return breaks;
+    Set<String> violates() {
+        return violates;
     }
 
     private static List<LoggedCommand> as(LoggedCommand logged, Command command) {

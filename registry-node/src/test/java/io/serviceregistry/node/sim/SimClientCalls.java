@@ -22,16 +22,16 @@ final class SimClientCalls {
             SimNode node,
             long timeoutNanos,
             Function<SimNode, CompletableFuture<T>> handler,
-            Consumer<T> answered,
-            Consumer<Throwable> failed) {
-        AtomicBoolean over = new AtomicBoolean();
+            Consumer<T> onResponse,
+            Consumer<Throwable> onFailure) {
+        AtomicBoolean done = new AtomicBoolean();
         Consumer<Throwable> fail = failure -> {
-            if (!over.getAndSet(true)) {
-                failed.accept(failure);
+            if (!done.getAndSet(true)) {
+                onFailure.accept(failure);
             }
         };
         world.after(timeoutNanos, () -> {
-            if (!over.get()) {
+            if (!done.get()) {
                 fail.accept(new TimeoutException("no answer"));
             }
         });
@@ -41,18 +41,18 @@ final class SimClientCalls {
         }
         world.after(world.between(0, 3), node, () -> {
             var unused = handler.apply(node)
-                    .whenComplete((answer, failure) -> world.after(world.between(0, 3), () -> {
+                    .whenComplete((response, failure) -> world.after(world.between(0, 3), () -> {
                         if (failure != null) {
                             fail.accept(failure instanceof CompletionException ? failure.getCause() : failure);
-                        } else if (!over.getAndSet(true)) {
-                            answered.accept(answer);
+                        } else if (!done.getAndSet(true)) {
+                            onResponse.accept(response);
                         }
                     }));
         });
     }
 
     /** Returns the node that a client tries after the given one, in round-robin order. */
-    SimNode after(SimNode node) {
+    SimNode nextNode(SimNode node) {
         int at = cluster.nodes().indexOf(node);
         return cluster.nodes().get((at + 1) % cluster.nodes().size());
     }

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.replication.LaneLimits;
-import io.serviceregistry.node.replication.WriteConfig;
+import io.serviceregistry.node.replication.write.WriteConfig;
+import io.serviceregistry.node.replication.write.WriteQueueLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,42 +13,42 @@ final class SimCluster {
     private static final long GRACE_MILLIS = 5_000;
     private static final Duration TICK = Duration.ofMillis(50);
     private static final long FAULTS_NANOS = 30_000 * SimWorld.MILLI;
-    private static final long SILENCE_MILLIS = 21_000;
-    private static final int NO_HOLDS = 100; // a 100% threshold; self-preservation has its own simulation
+    private static final long QUIET_MILLIS = 21_000;
+    private static final int NO_SELF_PRESERVATION = 100; // a 100% threshold; self-preservation has its own simulation
 
     private final SimWorld world;
     private final SimNetwork network;
-    private final SimReigns reigns;
-    private final SimWitness witness;
+    private final SimLeadershipTracker leadership;
+    private final SimInvariantChecker checker;
     private final SimBug bug;
     private final WriteConfig writeConfig;
     private final List<SimNode> nodes = new ArrayList<>();
-    private final List<SimHolder> holders = new ArrayList<>();
+    private final List<SimLeaseClient> clients = new ArrayList<>();
     private final boolean oneFaultAtATime;
-    private final List<String> story = new ArrayList<>();
-    private final SimDamage damage;
-    private boolean damaged;
+    private final List<String> trace = new ArrayList<>();
+    private final SimStateCorruption corruption;
+    private boolean corrupt;
     private boolean quiet;
 
     SimCluster(long seed, SimBug bug) {
         this.world = new SimWorld(seed);
         this.bug = bug;
         this.network = new SimNetwork(world);
-        this.reigns = new SimReigns(world);
+        this.leadership = new SimLeadershipTracker(world);
         this.oneFaultAtATime = world.oneIn(2);
-        this.witness = new SimWitness(this, GRACE_MILLIS);
-        this.damage = new SimDamage(this);
+        this.checker = new SimInvariantChecker(this, GRACE_MILLIS);
+        this.corruption = new SimStateCorruption(this);
         ClusterSettings standard = ClusterSettings.DEFAULT;
         ClusterSettings settings = new ClusterSettings(
                 bug.graceMillis(GRACE_MILLIS),
                 standard.requestWindowMillis(),
-                standard.maxRememberedRequests(),
+                standard.maxStoredRequests(),
                 standard.maxInstancesPerService(),
                 standard.maxInstances(),
-                NO_HOLDS,
-                standard.stormMinLapses(),
-                standard.maxHoldMillis());
-        this.writeConfig = WriteConfig.of(TICK, LaneLimits.DEFAULT, settings);
+                NO_SELF_PRESERVATION,
+                standard.massExpiryMinLeases(),
+                standard.maxPreservationMillis());
+        this.writeConfig = WriteConfig.of(TICK, WriteQueueLimits.DEFAULT, settings);
         int size = world.oneIn(3) ? 5 : 3;
         for (int i = 1; i <= size; i++) {
             nodes.add(new SimNode(this, "n" + i));
@@ -56,48 +56,48 @@ final class SimCluster {
     }
 
     /** Returns a cluster in which the state of one node will be corrupted. */
-    static SimCluster withDamage(long seed) {
+    static SimCluster withCorruption(long seed) {
         SimCluster cluster = new SimCluster(seed, SimBug.NONE);
-        cluster.damaged = true;
+        cluster.corrupt = true;
         return cluster;
     }
 
     /** Runs a phase with faults and then a quiet phase, and checks the final state. A failure message includes the most recent faults. */
-    SimWitness run() {
+    SimInvariantChecker run() {
         try {
-            live();
-            return witness;
+            simulate();
+            return checker;
         } catch (AssertionError failure) {
-            int from = Math.max(0, story.size() - 6);
+            int from = Math.max(0, trace.size() - 6);
             throw new AssertionError(
                     failure.getMessage() + "; " + nodes.size() + " nodes, lately: "
-                            + String.join(", ", story.subList(from, story.size())),
+                            + String.join(", ", trace.subList(from, trace.size())),
                     failure);
         }
     }
 
-    private void live() {
+    private void simulate() {
         nodes.forEach(SimNode::start);
         SimClientCalls calls = new SimClientCalls(this);
         for (int i = 0; i < 6; i++) {
-            SimHolder holder = new SimHolder(this, calls, i);
-            holders.add(holder);
-            world.after(world.between(500, 3_000), holder::begin);
+            SimLeaseClient client = new SimLeaseClient(this, calls, i);
+            clients.add(client);
+            world.after(world.between(500, 3_000), client::start);
         }
         for (int i = 0; i < 3; i++) {
-            world.after(world.between(500, 3_000), new SimReader(this, calls)::begin);
+            world.after(world.between(500, 3_000), new SimReader(this, calls)::readRepeatedly);
         }
-        SimFaults faults = new SimFaults(this);
-        world.after(world.between(1_000, 4_000), faults::next);
-        if (damaged) {
-            world.after(world.between(6_000, 20_000), damage::strike);
+        SimFaultInjector faults = new SimFaultInjector(this);
+        world.after(world.between(1_000, 4_000), faults::injectNext);
+        if (corrupt) {
+            world.after(world.between(6_000, 20_000), corruption::inject);
         }
         world.run(FAULTS_NANOS);
         quiet = true;
-        faults.end();
-        holders.forEach(SimHolder::fallSilent);
-        world.run(SILENCE_MILLIS * SimWorld.MILLI);
-        witness.checkEnd();
+        faults.repairAll();
+        clients.forEach(SimLeaseClient::shutDown);
+        world.run(QUIET_MILLIS * SimWorld.MILLI);
+        checker.checkEnd();
     }
 
     /** Returns the running, ready leader with the highest term, if there is one. */
@@ -108,7 +108,7 @@ final class SimCluster {
     }
 
     /** Returns a random node that is up but has not seen the latest term: a deposed leader or one of its followers. */
-    Optional<SimNode> deposed() {
+    Optional<SimNode> staleNode() {
         long newest = nodes.stream().mapToLong(node -> node.raft().term()).max().orElse(0);
         List<SimNode> behind = nodes.stream()
                 .filter(node -> node.isUp() && node.raft().term() < newest)
@@ -117,8 +117,8 @@ final class SimCluster {
     }
 
     /** Records an event for the failure message. */
-    void note(String what) {
-        story.add(what + " at " + world.nowNanos() / SimWorld.MILLI);
+    void record(String event) {
+        trace.add(event + " at " + world.nowNanos() / SimWorld.MILLI);
     }
 
     /** Returns the remaining duration of the fault phase. */
@@ -134,16 +134,16 @@ final class SimCluster {
         return network;
     }
 
-    SimReigns reigns() {
-        return reigns;
+    SimLeadershipTracker leadership() {
+        return leadership;
     }
 
-    SimWitness witness() {
-        return witness;
+    SimInvariantChecker checker() {
+        return checker;
     }
 
-    SimDamage damage() {
-        return damage;
+    SimStateCorruption corruption() {
+        return corruption;
     }
 
     SimBug bug() {

@@ -10,7 +10,7 @@ final class SimLease {
     private final InstanceSpec spec;
     private long renewedMillis;
     private SimLogEntry renewedIn;
-    private long triesSinceNanos = NEVER;
+    private long renewingSinceNanos = NEVER;
     private boolean ended;
     private boolean replaced;
 
@@ -26,8 +26,8 @@ final class SimLease {
         renewedIn = in;
     }
 
-    void triesSince(long nanos) {
-        triesSinceNanos = nanos;
+    void setRenewingSince(long nanos) {
+        renewingSinceNanos = nanos;
     }
 
     /** Marks the lease as ended, because its instance was removed or got a newer lease. */
@@ -59,8 +59,8 @@ final class SimLease {
     }
 
     /** Returns true while the client keeps trying to renew the lease on schedule. */
-    boolean isTried() {
-        return triesSinceNanos != NEVER;
+    boolean isBeingRenewed() {
+        return renewingSinceNanos != NEVER;
     }
 
     boolean hasEnded() {
@@ -73,7 +73,7 @@ final class SimLease {
     }
 
     /** Returns the name of the guarantee that fences clients that still use this lease after it has ended. */
-    String fencing() {
+    String fencingGuarantee() {
         return replaced ? "FencedAfterReplacement" : "FencedAfterExpiry";
     }
 }

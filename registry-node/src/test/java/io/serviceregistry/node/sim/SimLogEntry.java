@@ -1,6 +1,6 @@
 package io.serviceregistry.node.sim;
 
-import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.core.command.LogEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,4 +10,4 @@ import org.jspecify.annotations.Nullable;
  * @param proposedNanos the time at which the entry was proposed
  * @param ledNanos the total time for which the cluster had had a running leader when the entry was proposed
  */
-record SimLogEntry(long term, long index, @Nullable Entry entry, long proposedNanos, long ledNanos) {}
+record SimLogEntry(long term, long index, @Nullable LogEntry entry, long proposedNanos, long ledNanos) {}

@@ -11,7 +11,7 @@ final class SimNetwork {
     private final SimWorld world;
     private final Set<String> cut = new TreeSet<>();
     private boolean lossy;
-    private long soundSinceNanos;
+    private long losslessSinceNanos;
 
     SimNetwork(SimWorld world) {
         this.world = world;
@@ -29,13 +29,13 @@ final class SimNetwork {
         cut.clear();
         if (lossy) {
             lossy = false;
-            soundSinceNanos = world.nowNanos();
+            losslessSinceNanos = world.nowNanos();
         }
         nodes.forEach(SimNode::disturb);
     }
 
     /** Starts to drop or delay a random share of all messages. */
-    void beLossy(Iterable<SimNode> nodes) {
+    void makeLossy(Iterable<SimNode> nodes) {
         lossy = true;
         nodes.forEach(SimNode::disturb);
     }
@@ -45,8 +45,8 @@ final class SimNetwork {
     }
 
     /** Returns true if random message loss has been off since the given time. */
-    boolean isSoundSince(long nanos) {
-        return !lossy && soundSinceNanos <= nanos;
+    boolean isLosslessSince(long nanos) {
+        return !lossy && losslessSinceNanos <= nanos;
     }
 
     /** Returns true if the link between two nodes works in both directions. */
@@ -74,9 +74,9 @@ final class SimNetwork {
         });
         send(from, to, () -> {
             var unused = handler.apply(to)
-                    .whenComplete((answer, failure) -> send(to, from, () -> {
+                    .whenComplete((response, failure) -> send(to, from, () -> {
                         if (failure == null) {
-                            done.complete(answer);
+                            done.complete(response);
                         } else {
                             done.completeExceptionally(failure);
                         }

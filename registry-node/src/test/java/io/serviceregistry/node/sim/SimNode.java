@@ -1,10 +1,10 @@
 package io.serviceregistry.node.sim;
 
-import io.serviceregistry.node.agreement.OwnState;
-import io.serviceregistry.node.codec.CommittedEntries;
-import io.serviceregistry.node.codec.EntryCodec;
-import io.serviceregistry.node.core.command.Entry;
-import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.codec.CommittedEntryReader;
+import io.serviceregistry.node.codec.LogEntryCodec;
+import io.serviceregistry.node.consistency.LocalStateVerifier;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
@@ -14,20 +14,20 @@ import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replica.ReplicaSettings;
 import io.serviceregistry.node.replica.ReplicaState;
 import io.serviceregistry.node.replica.ReplicaThreads;
-import io.serviceregistry.node.replication.EventLoops;
+import io.serviceregistry.node.replication.EventLoopLookup;
 import io.serviceregistry.node.replication.LogApplier;
-import io.serviceregistry.node.replication.Peers.ForwardedCommand;
-import io.serviceregistry.node.replication.Peers.ForwardedOutcome;
-import io.serviceregistry.node.replication.Peers.ReadIndexAnswer;
-import io.serviceregistry.node.replication.Views;
-import io.serviceregistry.node.replication.WritePath;
-import io.serviceregistry.node.sim.SimRaft.Promise;
+import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
+import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
+import io.serviceregistry.node.replication.PeerTransport.ReadIndexResult;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.write.WritePath;
+import io.serviceregistry.node.sim.SimRaft.Proposal;
 import io.serviceregistry.node.testkit.ManualScheduler;
-import io.serviceregistry.node.testkit.Timeline;
+import io.serviceregistry.node.testkit.VirtualTimeline;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchFilter;
 import io.serviceregistry.node.watch.WatchLimits;
-import io.serviceregistry.node.watch.WatchStart;
+import io.serviceregistry.node.watch.WatchStartPoint;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -40,20 +40,20 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated node. It runs the production replica code, with a simulated Raft log, network and clock. */
-final class SimNode implements SimWorld.Process, Timeline, Clock {
-    private static final Duration READ_ATTEMPT = Duration.ofMillis(250);
+final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
+    private static final Duration READ_INDEX_TIMEOUT = Duration.ofMillis(250);
     private static final int IMAGE_EVERY = 50;
     private static final WatchLimits WATCHES = new WatchLimits(1_000, 1 << 20, 10);
 
     /** Log entries between consistency checks, which gives a check every one or two seconds. */
     static final int COMPARE_EVERY = 20;
 
-    private final CommittedEntries entries = new CommittedEntries();
+    private final CommittedEntryReader entries = new CommittedEntryReader();
     private final SimCluster cluster;
     private final SimWorld world;
     private final String id;
     private final SimRaft raft;
-    private final SimParts parts;
+    private final SimBugHooks hooks;
     private final long clockOffsetNanos;
     private List<SimNode> others = List.of();
     private long life;
@@ -69,16 +69,16 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
 
     // This field and the following ones are in-memory state, which a crash discards.
     private @Nullable SimState memory;
-    private @Nullable ReplicaState made;
+    private @Nullable ReplicaState replicaState;
     private @Nullable Replica replica;
-    private @Nullable SimReads reads;
+    private @Nullable SimReadBarrier reads;
 
     SimNode(SimCluster cluster, String id) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.id = id;
-        this.parts = cluster.bug();
-        this.raft = new SimRaft(world, cluster.network(), this, cluster.reigns());
+        this.hooks = cluster.bug();
+        this.raft = new SimRaft(world, cluster.network(), this, cluster.leadership());
         // The monotonic clocks of different machines have unrelated origins.
         this.clockOffsetNanos = world.between(-1_000_000, 1_000_000);
     }
@@ -95,7 +95,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         // Each call starts on one of two event loops, or on a thread that is not an event loop.
         Executor first = task -> world.after(world.below(1_000_000), this, task);
         Executor second = task -> world.after(world.below(100_000), this, task);
-        EventLoops loops = () -> switch (world.below(3)) {
+        EventLoopLookup loops = () -> switch (world.below(3)) {
             case 0 -> first;
             case 1 -> second;
             default -> null;
@@ -103,31 +103,31 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         ReplicaThreads threads =
                 new ReplicaThreads(new ManualScheduler(this), completions, loops, Runnable::run, Runnable::run);
         ReplicaSettings settings = new ReplicaSettings(
-                id, FeatureLevel.NEWEST, COMPARE_EVERY, WATCHES, cluster.writeConfig(), READ_ATTEMPT, false);
+                id, FeatureLevel.NEWEST, COMPARE_EVERY, WATCHES, cluster.writeConfig(), READ_INDEX_TIMEOUT, false);
         ReplicaState state =
-                new ReplicaState(settings, threads, found -> cluster.witness().judged(this, found));
-        made = state;
-        parts.made(state);
+                new ReplicaState(settings, threads, found -> cluster.checker().onDivergenceChange(this, found));
+        replicaState = state;
+        hooks.onStateCreated(state);
         Replica whole = new Replica(
-                settings, state, parts.replicator(this), raft, parts.peers(cluster.network(), this), this, threads);
+                settings, state, hooks.replicator(this), raft, hooks.peers(cluster.network(), this), this, threads);
         replica = whole;
-        reads = parts.reads(whole.barrier(), this);
-        memory = new SimState(this, parts.restored(image));
+        reads = hooks.reads(whole.barrier(), this);
+        memory = new SimState(this, hooks.alterSnapshot(image));
         state.applier().restore(memory);
         var unused = state.watches()
                 .watch(
-                        new WatchStart(views().current(), Optional.empty(), newest -> Optional.empty()),
+                        new WatchStartPoint(views().current(), Optional.empty(), newest -> Optional.empty()),
                         new WatchFilter("default", new TreeSet<>(), instance -> true),
                         new SimWatcher(this));
         raft.start(image.logIndex());
         world.after(world.between(0, 5), this, () -> propose(whole.writes()));
         world.after(world.between(0, 50), this, () -> tickRenewals(whole.renewals()));
-        world.after(world.between(0, 50), this, this::leaveLeadingToOthers);
+        world.after(world.between(0, 50), this, this::stepDownIfDiverged);
     }
 
     private void propose(WritePath path) {
         world.after(world.between(4, 7), this, () -> propose(path));
-        for (int i = 0; i < 8 && world.nowNanos() >= proposerBusyUntilNanos && path.work(); i++) {
+        for (int i = 0; i < 8 && world.nowNanos() >= proposerBusyUntilNanos && path.runOnce(); i++) {
             // repeat while there is work
         }
     }
@@ -143,73 +143,75 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         up = false;
         stoppedUntilNanos = 0;
         disturb();
-        cluster.reigns().goesOn(this);
-        cluster.reigns().ended(this);
-        parts.crashed(this);
+        cluster.leadership().resumed(this);
+        cluster.leadership().ended(this);
+        hooks.onCrash(this);
     }
 
     /** Pauses the whole process, like a long garbage collection. Messages wait until it resumes. */
-    void stop(long nanos) {
+    void pause(long nanos) {
         stoppedUntilNanos = Math.max(stoppedUntilNanos, world.nowNanos() + nanos);
         disturbFor(nanos);
-        cluster.reigns().stopped(this);
+        cluster.leadership().paused(this);
         world.after(nanos, () -> {
             if (stoppedUntilNanos <= world.nowNanos()) {
-                cluster.reigns().goesOn(this);
+                cluster.leadership().resumed(this);
             }
         });
     }
 
     /** Applies a log entry, and passes the results to the invariant checker. */
-    void apply(SimLogEntry logged, @Nullable Promise promise, boolean more) {
-        LogApplier applier = alive(made).applier();
-        SimState state = alive(memory);
-        Entry entry = logged.entry();
+    void apply(SimLogEntry logged, @Nullable Proposal proposal, boolean more) {
+        LogApplier applier = requireStarted(replicaState).applier();
+        SimState state = requireStarted(memory);
+        LogEntry entry = logged.entry();
         StateImage now;
         if (entry == null) {
             now = applier.skipTo(logged.term(), logged.index());
         } else {
-            entry = entries.read(ByteBuffer.wrap(EntryCodec.encode(entry)), promise == null ? null : entry);
+            entry = entries.read(ByteBuffer.wrap(LogEntryCodec.encode(entry)), proposal == null ? null : entry);
             state.expect(entry);
-            now = applier.apply(logged.term(), logged.index(), entry, promise == null ? null : promise.results(), more);
+            now = applier.apply(
+                    logged.term(), logged.index(), entry, proposal == null ? null : proposal.results(), more);
         }
-        cluster.witness().applied(this, logged, state.results(), state.changes(), now);
-        keepImage(now);
+        cluster.checker().onApply(this, logged, state.results(), state.changes(), now);
+        maybeSnapshot(now);
     }
 
     /** Takes snapshots as a real node does: an image is retained only after a consistency check has verified it. */
-    private void keepImage(StateImage now) {
-        OwnState judge = judge();
-        if (!judge.isTrusted()) {
+    private void maybeSnapshot(StateImage now) {
+        LocalStateVerifier verifier = verifier();
+        if (!verifier.isTrusted()) {
             candidate = null;
             return;
         }
         if (candidate == null && now.logIndex() % IMAGE_EVERY == 0) {
             candidate = now;
         }
-        if (candidate != null && judge.agreedIndex() >= candidate.logIndex()) {
+        if (candidate != null && verifier.verifiedIndex() >= candidate.logIndex()) {
             image = candidate;
             candidate = null;
         }
     }
 
     /** Corrupts a value in the in-memory state, and returns the current log index. */
-    long damage() {
-        alive(memory).damage();
+    long corruptState() {
+        requireStarted(memory).corrupt();
         return views().current().image().logIndex();
     }
 
     /** Returns false if this node's state has diverged from a majority, in which case it must not lead. */
-    boolean mayStandForElection() {
-        return judge().divergence()
+    boolean isElectable() {
+        return verifier()
+                .divergence()
                 .filter(found -> found.majorityDigest() != null)
                 .isEmpty();
     }
 
-    private void leaveLeadingToOthers() {
-        world.after(world.between(20, 60), this, this::leaveLeadingToOthers);
-        if (!mayStandForElection()) {
-            raft.abdicate();
+    private void stepDownIfDiverged() {
+        world.after(world.between(20, 60), this, this::stepDownIfDiverged);
+        if (!isElectable()) {
+            raft.stepDown();
         }
     }
 
@@ -220,13 +222,13 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
                 .thenApply(all -> outcomes.stream().map(CompletableFuture::join).toList());
     }
 
-    CompletableFuture<ReadIndexAnswer> readIndexAsked(String callerId, long term) {
-        return alive(replica).readIndexes().readIndex(callerId, term);
+    CompletableFuture<ReadIndexResult> onReadIndex(String callerId, long term) {
+        return requireStarted(replica).readIndexes().readIndex(callerId, term);
     }
 
     /** Performs a linearizable read. */
-    CompletableFuture<CatalogView> read(Duration budget) {
-        return alive(reads).await(budget).thenApply(view -> {
+    CompletableFuture<CatalogView> read(Duration timeout) {
+        return requireStarted(reads).await(timeout).thenApply(view -> {
             if (!isTrusted()) {
                 throw new IllegalStateException("the state differs");
             }
@@ -236,48 +238,48 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
 
     /** Returns the staleness that this node would report for a local read, or empty if it is unknown. */
     OptionalLong ageMillis() {
-        return alive(reads).ageMillis();
+        return requireStarted(reads).ageMillis();
     }
 
     /** Returns false while this node's state has diverged. */
     boolean isTrusted() {
-        return judge().isTrusted();
+        return verifier().isTrusted();
     }
 
     OptionalLong digestAt(long logIndex) {
-        return alive(made).notes().at(logIndex);
+        return requireStarted(replicaState).digests().at(logIndex);
     }
 
-    OwnState judge() {
-        return alive(made).judged();
+    LocalStateVerifier verifier() {
+        return requireStarted(replicaState).verifier();
     }
 
     WritePath writes() {
-        return alive(replica).writes();
+        return requireStarted(replica).writes();
     }
 
     /** Queues the renewal of a lease for the next tick. */
-    CompletableFuture<Result> renew(long leaseId) {
-        return parts.loses(this)
+    CompletableFuture<CommandResult> renew(long leaseId) {
+        return hooks.dropsRenewal(this)
                 ? new CompletableFuture<>()
-                : alive(replica).renewals().renew(new long[] {leaseId});
+                : requireStarted(replica).renewals().renew(new long[] {leaseId});
     }
 
-    Views views() {
-        return alive(made).views();
+    ViewPublisher views() {
+        return requireStarted(replicaState).views();
     }
 
     SimRaft raft() {
         return raft;
     }
 
-    SimParts parts() {
-        return parts;
+    SimBugHooks hooks() {
+        return hooks;
     }
 
     /** Returns the error to throw if an entry that this node considered committed is overwritten. */
     AssertionError overwritten(long index) {
-        return cluster.witness().overwritten(this, index);
+        return cluster.checker().overwritten(this, index);
     }
 
     SimWorld world() {
@@ -373,12 +375,12 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
     }
 
     @Override
-    public long life() {
+    public long incarnation() {
         return life;
     }
 
     @Override
-    public long stoppedUntilNanos() {
+    public long pausedUntilNanos() {
         return stoppedUntilNanos;
     }
 
@@ -402,7 +404,7 @@ final class SimNode implements SimWorld.Process, Timeline, Clock {
         return world.nowNanos() / SimWorld.MILLI;
     }
 
-    private static <T> T alive(@Nullable T part) {
+    private static <T> T requireStarted(@Nullable T part) {
         if (part == null) {
             throw new IllegalStateException("never started");
         }

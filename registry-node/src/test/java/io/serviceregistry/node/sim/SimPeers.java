@@ -1,15 +1,15 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.replication.Peers;
-import io.serviceregistry.node.replication.SupportedLevels;
+import io.serviceregistry.node.replication.PeerFeatureLevels;
+import io.serviceregistry.node.replication.PeerTransport;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** The peer transport of a node, over the simulated network. */
-class SimPeers implements Peers, SupportedLevels {
+class SimPeers implements PeerTransport, PeerFeatureLevels {
     private final SimNetwork network;
     private final SimNode self;
 
@@ -25,8 +25,8 @@ class SimPeers implements Peers, SupportedLevels {
     }
 
     @Override
-    public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
-        return network.call(self, self.other(nodeId), timeout.toNanos(), node -> node.readIndexAsked(self.id(), term));
+    public CompletableFuture<ReadIndexResult> readIndex(String nodeId, long term, Duration timeout) {
+        return network.call(self, self.other(nodeId), timeout.toNanos(), node -> node.onReadIndex(self.id(), term));
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.sim;
 
-import io.serviceregistry.node.core.command.Entry;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NotProposedException;
@@ -31,12 +31,12 @@ final class SimRaft implements ConsensusView, Replicator {
     static final long ELECTION_MAX_MILLIS = 1_000;
 
     /** A proposed entry and the future for its results. */
-    record Promise(SimLogEntry entry, CompletableFuture<List<Result>> results) {}
+    record Proposal(SimLogEntry entry, CompletableFuture<List<CommandResult>> results) {}
 
     private final SimWorld world;
     private final SimNetwork network;
     private final SimNode node;
-    private final SimReigns reigns;
+    private final SimLeadershipTracker leadership;
 
     // Persistent state: this field and the next two survive a crash.
     private long term;
@@ -49,21 +49,21 @@ final class SimRaft implements ConsensusView, Replicator {
     private long readyTerm;
     private long commitIndex;
     private long appliedIndex;
-    private long heardNanos;
+    private long timerResetNanos;
     private long timeoutNanos;
-    private long beatNanos;
+    private long heartbeatAtNanos;
     private final Set<String> votes = new TreeSet<>();
-    private boolean asksWhetherTheyWould;
+    private boolean inPreVote;
     private final Map<String, Long> sendAfter = new HashMap<>();
     private final Map<String, Long> acknowledged = new HashMap<>();
-    private final Map<String, Long> heardOf = new HashMap<>();
-    private final Map<Long, Promise> promises = new HashMap<>();
+    private final Map<String, Long> lastResponseNanos = new HashMap<>();
+    private final Map<Long, Proposal> proposals = new HashMap<>();
 
-    SimRaft(SimWorld world, SimNetwork network, SimNode node, SimReigns reigns) {
+    SimRaft(SimWorld world, SimNetwork network, SimNode node, SimLeadershipTracker leadership) {
         this.world = world;
         this.network = network;
         this.node = node;
-        this.reigns = reigns;
+        this.leadership = leadership;
     }
 
     /** Starts as a follower with the persistent state, with the log applied up to the snapshot index. */
@@ -74,8 +74,8 @@ final class SimRaft implements ConsensusView, Replicator {
         commitIndex = imageIndex;
         appliedIndex = imageIndex;
         votes.clear();
-        promises.clear();
-        hear();
+        proposals.clear();
+        resetElectionTimer();
         world.after(world.between(1, 25), node, this::tick);
     }
 
@@ -83,46 +83,47 @@ final class SimRaft implements ConsensusView, Replicator {
         world.after(world.between(20, 30), node, this::tick);
         long now = world.nowNanos();
         if (role == Role.LEADER) {
-            if (!hasHeardMajorityWithin(ELECTION_MAX_MILLIS)) {
+            if (!hasQuorumWithin(ELECTION_MAX_MILLIS)) {
                 follow(term, null);
-            } else if (now - beatNanos >= HEARTBEAT_NANOS) {
+            } else if (now - heartbeatAtNanos >= HEARTBEAT_NANOS) {
                 replicate();
             }
-        } else if (now - heardNanos > timeoutNanos && node.mayStandForElection()) {
-            hear();
+        } else if (now - timerResetNanos > timeoutNanos && node.isElectable()) {
+            resetElectionTimer();
             role = Role.CANDIDATE;
             leaderId = null;
-            askForVotes(term + 1, true);
+            requestVotes(term + 1, true);
         }
     }
 
     /** Returns true if a majority, including this node, has responded to an append within the given time. */
-    boolean hasHeardMajorityWithin(long millis) {
-        long heard = node.others().stream()
-                .filter(other -> world.nowNanos() - heardOf.getOrDefault(other.id(), 0L) < millis * SimWorld.MILLI)
+    boolean hasQuorumWithin(long millis) {
+        long responsive = node.others().stream()
+                .filter(other ->
+                        world.nowNanos() - lastResponseNanos.getOrDefault(other.id(), 0L) < millis * SimWorld.MILLI)
                 .count();
-        return isMajority((int) heard + 1);
+        return isMajority((int) responsive + 1);
     }
 
-    private void askForVotes(long forTerm, boolean wouldYou) {
-        asksWhetherTheyWould = wouldYou;
+    private void requestVotes(long forTerm, boolean preVote) {
+        inPreVote = preVote;
         votes.clear();
         votes.add(node.id());
         long lastIndex = lastIndex();
         long lastTerm = termAt(lastIndex);
         for (SimNode other : node.others()) {
-            network.send(node, other, () -> other.raft().askedForVote(node, forTerm, lastIndex, lastTerm, wouldYou));
+            network.send(node, other, () -> other.raft().onVoteRequest(node, forTerm, lastIndex, lastTerm, preVote));
         }
     }
 
-    private void askedForVote(SimNode candidate, long forTerm, long lastIndex, long lastTerm, boolean wouldYou) {
+    private void onVoteRequest(SimNode candidate, long forTerm, long lastIndex, long lastTerm, boolean preVote) {
         boolean upToDate =
                 lastTerm > termAt(lastIndex()) || (lastTerm == termAt(lastIndex()) && lastIndex >= lastIndex());
         boolean granted;
-        if (wouldYou) {
-            boolean served = role == Role.LEADER
-                    || (leaderId != null && world.nowNanos() - heardNanos < ELECTION_MIN_MILLIS * SimWorld.MILLI);
-            granted = forTerm > term && upToDate && !served;
+        if (preVote) {
+            boolean hasLeader = role == Role.LEADER
+                    || (leaderId != null && world.nowNanos() - timerResetNanos < ELECTION_MIN_MILLIS * SimWorld.MILLI);
+            granted = forTerm > term && upToDate && !hasLeader;
         } else {
             if (forTerm > term) {
                 follow(forTerm, null);
@@ -130,43 +131,43 @@ final class SimRaft implements ConsensusView, Replicator {
             granted = forTerm == term && upToDate && (votedFor == null || votedFor.equals(candidate.id()));
             if (granted) {
                 votedFor = candidate.id();
-                hear();
+                resetElectionTimer();
             }
         }
         long mine = term;
-        network.send(node, candidate, () -> candidate.raft().answeredVote(node, mine, forTerm, granted, wouldYou));
+        network.send(node, candidate, () -> candidate.raft().onVoteResponse(node, mine, forTerm, granted, preVote));
     }
 
-    private void answeredVote(SimNode voter, long voterTerm, long forTerm, boolean granted, boolean wouldYou) {
+    private void onVoteResponse(SimNode voter, long voterTerm, long forTerm, boolean granted, boolean preVote) {
         if (voterTerm > term) {
             follow(voterTerm, null);
         } else if (granted
                 && role == Role.CANDIDATE
-                && wouldYou == asksWhetherTheyWould
-                && forTerm == (wouldYou ? term + 1 : term)) {
+                && preVote == inPreVote
+                && forTerm == (preVote ? term + 1 : term)) {
             votes.add(voter.id());
             if (isMajority(votes.size())) {
-                win(forTerm, wouldYou);
+                win(forTerm, preVote);
             }
         }
     }
 
-    private void win(long forTerm, boolean wouldYou) {
-        if (wouldYou) {
+    private void win(long forTerm, boolean preVote) {
+        if (preVote) {
             term = forTerm;
             votedFor = node.id();
-            hear();
-            askForVotes(term, false);
+            resetElectionTimer();
+            requestVotes(term, false);
             return;
         }
-        reigns.elected(node, term);
+        leadership.elected(node, term);
         role = Role.LEADER;
         leaderId = node.id();
         node.disturb();
         sendAfter.clear();
         acknowledged.clear();
-        node.others().forEach(other -> heardOf.put(other.id(), world.nowNanos()));
-        log.add(new SimLogEntry(term, lastIndex() + 1, null, world.nowNanos(), reigns.ledNanos()));
+        node.others().forEach(other -> lastResponseNanos.put(other.id(), world.nowNanos()));
+        log.add(new SimLogEntry(term, lastIndex() + 1, null, world.nowNanos(), leadership.ledNanos()));
         replicate();
     }
 
@@ -174,11 +175,12 @@ final class SimRaft implements ConsensusView, Replicator {
     private void follow(long newTerm, @Nullable String leader) {
         if (role == Role.LEADER) {
             role = Role.FOLLOWER;
-            reigns.ended(node);
-            promises.values()
-                    .forEach(promise -> promise.results()
+            leadership.ended(node);
+            proposals
+                    .values()
+                    .forEach(proposal -> proposal.results()
                             .completeExceptionally(new IndeterminateOutcomeException("leadership was lost")));
-            promises.clear();
+            proposals.clear();
         }
         role = Role.FOLLOWER;
         if (newTerm > term) {
@@ -192,22 +194,22 @@ final class SimRaft implements ConsensusView, Replicator {
     }
 
     /** Drops the entries proposed after the given time as if they had not been fsynced, except those covered by the snapshot. */
-    void forgetSince(long nanos, long keptIndex) {
-        while (lastIndex() > keptIndex && log.get(log.size() - 1).proposedNanos() > nanos) {
+    void dropEntriesSince(long nanos, long snapshotIndex) {
+        while (lastIndex() > snapshotIndex && log.get(log.size() - 1).proposedNanos() > nanos) {
             log.remove(log.size() - 1);
         }
     }
 
     /** Gives up leadership, as on an operator's request. */
-    void abdicate() {
+    void stepDown() {
         if (role == Role.LEADER) {
             follow(term, null);
-            hear();
+            resetElectionTimer();
         }
     }
 
     private void replicate() {
-        beatNanos = world.nowNanos();
+        heartbeatAtNanos = world.nowNanos();
         advanceCommit();
         for (SimNode other : node.others()) {
             long from = Math.min(sendAfter.getOrDefault(other.id(), lastIndex() - 1), lastIndex());
@@ -222,15 +224,15 @@ final class SimRaft implements ConsensusView, Replicator {
     private void append(
             SimNode leader, long leaderTerm, long from, long previousTerm, List<SimLogEntry> entries, long committed) {
         if (leaderTerm < term) {
-            answer(leader, false, 0);
+            sendAppendResponse(leader, false, 0);
             return;
         }
         if (leaderTerm > term || role != Role.FOLLOWER || !leader.id().equals(leaderId)) {
             follow(leaderTerm, leader.id());
         }
-        hear();
+        resetElectionTimer();
         if (from > lastIndex() || termAt(from) != previousTerm) {
-            answer(leader, false, Math.min(from - 1, lastIndex()));
+            sendAppendResponse(leader, false, Math.min(from - 1, lastIndex()));
             return;
         }
         for (SimLogEntry entry : entries) {
@@ -245,16 +247,17 @@ final class SimRaft implements ConsensusView, Replicator {
             }
         }
         long matched = from + entries.size();
-        commitTo(node.parts().followed(committed, matched));
-        world.after(world.between(0, 2), node, () -> answer(leader, true, matched)); // the duration of an fsync
+        commitTo(node.hooks().followerCommitIndex(committed, matched));
+        world.after(
+                world.between(0, 2), node, () -> sendAppendResponse(leader, true, matched)); // the duration of an fsync
     }
 
-    private void answer(SimNode leader, boolean success, long index) {
+    private void sendAppendResponse(SimNode leader, boolean success, long index) {
         long mine = term;
-        network.send(node, leader, () -> leader.raft().answeredAppend(node, mine, success, index));
+        network.send(node, leader, () -> leader.raft().onAppendResponse(node, mine, success, index));
     }
 
-    private void answeredAppend(SimNode follower, long followerTerm, boolean success, long index) {
+    private void onAppendResponse(SimNode follower, long followerTerm, boolean success, long index) {
         if (followerTerm > term) {
             follow(followerTerm, null);
             return;
@@ -262,7 +265,7 @@ final class SimRaft implements ConsensusView, Replicator {
         if (role != Role.LEADER || followerTerm < term) {
             return;
         }
-        heardOf.put(follower.id(), world.nowNanos());
+        lastResponseNanos.put(follower.id(), world.nowNanos());
         if (success) {
             acknowledged.merge(follower.id(), index, Math::max);
             sendAfter.put(follower.id(), acknowledged.get(follower.id()));
@@ -276,19 +279,19 @@ final class SimRaft implements ConsensusView, Replicator {
     private void advanceCommit() {
         for (long index = lastIndex(); index > commitIndex && termAt(index) == term; index--) {
             long goal = index;
-            long held = 1
+            long acks = 1
                     + node.others().stream()
                             .filter(other -> acknowledged.getOrDefault(other.id(), 0L) >= goal)
                             .count();
-            if (node.parts().isCommitted((int) held, node.others().size() + 1)) {
+            if (node.hooks().isCommitted((int) acks, node.others().size() + 1)) {
                 commitTo(index);
-                world.after(world.between(0, 1), node, this::tellCommit);
+                world.after(world.between(0, 1), node, this::broadcastCommit);
                 return;
             }
         }
     }
 
-    private void tellCommit() {
+    private void broadcastCommit() {
         if (role == Role.LEADER) {
             replicate();
         }
@@ -305,20 +308,21 @@ final class SimRaft implements ConsensusView, Replicator {
         while (appliedIndex < commitIndex) {
             SimLogEntry next = log.get((int) appliedIndex);
             appliedIndex++;
-            Promise promise = promises.remove(appliedIndex);
-            node.apply(next, promise != null && promise.entry() == next ? promise : null, appliedIndex < commitIndex);
+            Proposal proposal = proposals.remove(appliedIndex);
+            node.apply(
+                    next, proposal != null && proposal.entry() == next ? proposal : null, appliedIndex < commitIndex);
             if (next.entry() == null && next.term() == term && role == Role.LEADER) {
                 readyTerm = term;
-                reigns.ready(node, term);
+                leadership.ready(node, term);
             }
         }
     }
 
     @Override
-    public CompletableFuture<List<Result>> propose(Entry entry) {
-        CompletableFuture<List<Result>> results = new CompletableFuture<>();
+    public CompletableFuture<List<CommandResult>> propose(LogEntry entry) {
+        CompletableFuture<List<CommandResult>> results = new CompletableFuture<>();
         long decidedNanos = world.nowNanos();
-        long ledNanos = reigns.ledNanos();
+        long ledNanos = leadership.ledNanos();
         long stallNanos = node.proposerStallNanos();
         if (stallNanos > 0) {
             world.after(stallNanos, node, () -> append(entry, decidedNanos, ledNanos, results));
@@ -328,14 +332,15 @@ final class SimRaft implements ConsensusView, Replicator {
         return results;
     }
 
-    private void append(Entry entry, long decidedNanos, long ledNanos, CompletableFuture<List<Result>> results) {
+    private void append(
+            LogEntry entry, long decidedNanos, long ledNanos, CompletableFuture<List<CommandResult>> results) {
         if (role != Role.LEADER || world.oneIn(500)) {
             results.completeExceptionally(new NotProposedException(Reason.NOT_LEADER));
             return;
         }
         SimLogEntry logged = new SimLogEntry(term, lastIndex() + 1, entry, decidedNanos, ledNanos);
         log.add(logged);
-        promises.put(logged.index(), new Promise(logged, results));
+        proposals.put(logged.index(), new Proposal(logged, results));
         replicate();
     }
 
@@ -344,8 +349,8 @@ final class SimRaft implements ConsensusView, Replicator {
         return 100;
     }
 
-    private void hear() {
-        heardNanos = world.nowNanos();
+    private void resetElectionTimer() {
+        timerResetNanos = world.nowNanos();
         timeoutNanos = world.between(ELECTION_MIN_MILLIS, ELECTION_MAX_MILLIS);
     }
 

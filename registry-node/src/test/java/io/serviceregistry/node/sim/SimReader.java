@@ -7,7 +7,7 @@ import java.time.Duration;
  * go to a node that has not seen the latest term, if there is one.
  */
 final class SimReader {
-    private static final Duration BUDGET = Duration.ofMillis(2_500);
+    private static final Duration TIMEOUT = Duration.ofMillis(2_500);
 
     private final SimCluster cluster;
     private final SimWorld world;
@@ -19,21 +19,21 @@ final class SimReader {
         this.calls = calls;
     }
 
-    void begin() {
+    void readRepeatedly() {
         if (cluster.isQuiet()) {
             return;
         }
-        world.after(world.between(20, 200), this::begin);
-        SimNode node = world.oneIn(2) ? cluster.deposed().orElseGet(cluster::anyNode) : cluster.anyNode();
+        world.after(world.between(20, 200), this::readRepeatedly);
+        SimNode node = world.oneIn(2) ? cluster.staleNode().orElseGet(cluster::anyNode) : cluster.anyNode();
         if (node.isRunning() && node.isTrusted()) {
-            cluster.witness().readLocally(node);
+            cluster.checker().checkLocalRead(node);
         }
-        long floor = cluster.witness().acknowledgedIndex();
+        long floor = cluster.checker().acknowledgedIndex();
         calls.call(
                 node,
                 3_000 * SimWorld.MILLI,
-                asked -> asked.read(BUDGET),
-                view -> cluster.witness().read(node, floor, view.image()),
+                target -> target.read(TIMEOUT),
+                view -> cluster.checker().checkRead(node, floor, view.image()),
                 failure -> {});
     }
 }

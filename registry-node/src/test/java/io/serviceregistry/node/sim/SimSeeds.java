@@ -15,20 +15,20 @@ final class SimSeeds {
     }
 
     /** Runs the simulation for one seed. A failure message includes the seed. */
-    static SimWitness run(Class<?> simulation, long seed, SimBug bug) {
+    static SimInvariantChecker run(Class<?> simulation, long seed, SimBug bug) {
         return run(simulation, seed, new SimCluster(seed, bug));
     }
 
     /**
      * Runs one seed with a corrupted node. Returns the number of log entries until detection, or a negative number if it was not detected.
      */
-    static long runDamaged(Class<?> simulation, long seed) {
-        SimCluster cluster = SimCluster.withDamage(seed);
+    static long runWithCorruption(Class<?> simulation, long seed) {
+        SimCluster cluster = SimCluster.withCorruption(seed);
         run(simulation, seed, cluster);
-        return cluster.damage().foundAfterEntries();
+        return cluster.corruption().entriesToDetect();
     }
 
-    private static SimWitness run(Class<?> simulation, long seed, SimCluster cluster) {
+    private static SimInvariantChecker run(Class<?> simulation, long seed, SimCluster cluster) {
         try {
             return cluster.run();
         } catch (AssertionError | RuntimeException failure) {

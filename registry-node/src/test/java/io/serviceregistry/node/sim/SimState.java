@@ -1,12 +1,12 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.command.Entry;
-import io.serviceregistry.node.core.command.EntryHeader;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntry;
+import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.state.RegistryState;
-import io.serviceregistry.node.core.state.RegistryState.Applied;
+import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import io.serviceregistry.node.core.state.ReplicatedState;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
@@ -18,61 +18,61 @@ import java.util.List;
  */
 final class SimState implements ReplicatedState {
     private final SimNode node;
-    private final SimParts parts;
+    private final SimBugHooks hooks;
     private RegistryState state;
     private List<LoggedCommand> commands = List.of();
-    private final List<Applied> answers = new ArrayList<>();
+    private final List<ApplyResult> outputs = new ArrayList<>();
     private final List<List<ChangeSet>> changes = new ArrayList<>();
-    private int told;
+    private int nextOutput;
 
     SimState(SimNode node, StateImage image) {
         this.node = node;
-        this.parts = node.parts();
+        this.hooks = node.hooks();
         this.state = new RegistryState(image);
     }
 
     /** Sets the entry that will be applied next. */
-    void expect(Entry entry) {
+    void expect(LogEntry entry) {
         commands = entry.commands();
     }
 
     @Override
-    public void beginEntry(EntryHeader entry) {
-        state.beginEntry(parts.header(entry));
-        answers.clear();
+    public void beginEntry(LogEntryHeader entry) {
+        state.beginEntry(hooks.header(entry));
+        outputs.clear();
         changes.clear();
-        told = 0;
-        for (int turn = 0; turn < commands.size(); turn++) {
-            answers.add(null);
+        nextOutput = 0;
+        for (int position = 0; position < commands.size(); position++) {
+            outputs.add(null);
             changes.add(new ArrayList<>());
         }
-        for (int turn = 0; turn < commands.size(); turn++) {
-            int at = parts.commandAt(node, turn, commands.size());
-            answers.set(at, apply(commands.get(at), changes.get(at)));
+        for (int position = 0; position < commands.size(); position++) {
+            int at = hooks.commandAt(node, position, commands.size());
+            outputs.set(at, apply(commands.get(at), changes.get(at)));
         }
         StateImage made = state.image();
-        StateImage left = parts.applied(made);
+        StateImage left = hooks.alterImage(made);
         if (left != made) {
             state = new RegistryState(left);
         }
     }
 
-    private Applied apply(LoggedCommand logged, List<ChangeSet> changed) {
-        List<Applied> all = new ArrayList<>();
-        for (LoggedCommand command : parts.commands(node, state, logged)) {
-            Applied applied = state.apply(command);
+    private ApplyResult apply(LoggedCommand logged, List<ChangeSet> changed) {
+        List<ApplyResult> all = new ArrayList<>();
+        for (LoggedCommand command : hooks.commands(node, state, logged)) {
+            ApplyResult applied = state.apply(command);
             all.add(applied);
             if (applied.changes() != null) {
                 changed.add(applied.changes());
             }
         }
-        return new Applied(
-                parts.result(logged.command(), all.get(0).result()), changed.isEmpty() ? null : changed.get(0));
+        return new ApplyResult(
+                hooks.result(logged.command(), all.get(0).result()), changed.isEmpty() ? null : changed.get(0));
     }
 
     @Override
-    public Applied apply(LoggedCommand command) {
-        return answers.get(told++);
+    public ApplyResult apply(LoggedCommand command) {
+        return outputs.get(nextOutput++);
     }
 
     @Override
@@ -86,13 +86,13 @@ final class SimState implements ReplicatedState {
     }
 
     /** Corrupts one value of the in-memory state. */
-    void damage() {
-        state = new RegistryState(SimDamage.with(state.image(), 1));
+    void corrupt() {
+        state = new RegistryState(SimStateCorruption.with(state.image(), 1));
     }
 
     /** Returns the results of the last entry's commands. */
-    List<Result> results() {
-        return answers.stream().map(Applied::result).toList();
+    List<CommandResult> results() {
+        return outputs.stream().map(ApplyResult::result).toList();
     }
 
     /** Returns the change sets of each command of the last entry, including those not reported to listeners. */

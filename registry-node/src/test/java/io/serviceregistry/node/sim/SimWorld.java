@@ -12,21 +12,21 @@ final class SimWorld {
     /** A simulated process, which can be paused and whose scheduled events are discarded when it crashes. */
     interface Process {
         /** Returns a counter that changes on every crash and start. Events scheduled by an earlier incarnation are discarded. */
-        long life();
+        long incarnation();
 
         /**
          * Returns the time until which the process is paused. Events due before then run at that time, in the order in which they were
          * scheduled.
          */
-        long stoppedUntilNanos();
+        long pausedUntilNanos();
     }
 
-    private record Event(long atNanos, long order, @Nullable Process process, long life, Runnable task) {}
+    private record Event(long atNanos, long order, @Nullable Process process, long incarnation, Runnable task) {}
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
     private final SplittableRandom random;
-    private @Nullable AssertionError broken;
+    private @Nullable AssertionError violation;
     private long nowNanos;
     private long order;
 
@@ -45,7 +45,7 @@ final class SimWorld {
 
     /** Schedules a task of a process. The task is delayed by a pause, and discarded by a crash. */
     void after(long nanos, Process process, Runnable task) {
-        events.add(new Event(nowNanos + Math.max(0, nanos), order++, process, process.life(), task));
+        events.add(new Event(nowNanos + Math.max(0, nanos), order++, process, process.incarnation(), task));
     }
 
     /** Advances virtual time, and runs the events that become due. */
@@ -54,29 +54,30 @@ final class SimWorld {
         for (Event next = events.peek(); next != null && next.atNanos() <= endNanos; next = events.peek()) {
             events.remove();
             nowNanos = next.atNanos();
-            happen(next);
+            execute(next);
         }
         nowNanos = endNanos;
     }
 
-    private void happen(Event event) {
+    private void execute(Event event) {
         Process process = event.process();
-        if (process != null && process.life() != event.life()) {
+        if (process != null && process.incarnation() != event.incarnation()) {
             return;
         }
-        if (process != null && process.stoppedUntilNanos() > nowNanos) {
-            events.add(new Event(process.stoppedUntilNanos(), event.order(), process, event.life(), event.task()));
+        if (process != null && process.pausedUntilNanos() > nowNanos) {
+            events.add(
+                    new Event(process.pausedUntilNanos(), event.order(), process, event.incarnation(), event.task()));
             return;
         }
         event.task().run();
-        if (broken != null) {
-            throw broken;
+        if (violation != null) {
+            throw violation;
         }
     }
 
     /** Fails the run after the current event. Use this where a thrown exception would be swallowed, such as in the callback of a future. */
-    void broken(AssertionError how) {
-        broken = broken == null ? how : broken;
+    void violation(AssertionError error) {
+        violation = violation == null ? error : violation;
     }
 
     /** Returns true with a probability of one in {@code times}. */

@@ -7,15 +7,15 @@ import io.serviceregistry.node.core.command.RenewLeases;
 import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
-import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.HealthCheck;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.Probe;
+import io.serviceregistry.node.core.model.ProbeSpec;
 import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.ZoneKey;
 import java.util.List;
 import java.util.SortedMap;
@@ -71,14 +71,14 @@ public final class Fixtures {
     }
 
     /** Returns a health check with no output. */
-    public static Check check(String name, CheckStatus status) {
-        return new Check(name, status, "");
+    public static HealthCheck check(String name, CheckStatus status) {
+        return new HealthCheck(name, status, "");
     }
 
     /** Returns an HTTP probe of the first endpoint with a secret header. A healthy instance passes it within 2.5 s. */
-    public static Probe probe(String path) {
-        return new Probe(
-                Probe.Kind.HTTP,
+    public static ProbeSpec probe(String path) {
+        return new ProbeSpec(
+                ProbeSpec.Kind.HTTP,
                 "",
                 path,
                 "GET",
@@ -93,8 +93,8 @@ public final class Fixtures {
     }
 
     /** Returns a health check whose probe is run by the cluster. */
-    public static Check probed(String name, CheckStatus status, Probe probe, long removeAfterMillis) {
-        return new Check(name, status, "", probe, removeAfterMillis, Check.UNDATED);
+    public static HealthCheck probed(String name, CheckStatus status, ProbeSpec probe, long removeAfterMillis) {
+        return new HealthCheck(name, status, "", probe, removeAfterMillis, HealthCheck.NO_TIMESTAMP);
     }
 
     /** Returns a command that reports a check result, regardless of the instance's lease. */
@@ -128,7 +128,7 @@ public final class Fixtures {
     }
 
     /** Returns an update that changes only the status. */
-    public static UpdateInstance updateStatus(String path, long leaseId, Status status) {
+    public static UpdateInstance updateStatus(String path, long leaseId, DeclaredStatus status) {
         return new UpdateInstance(
                 key(path), leaseId, UpdateInstance.ANY, status, null, null, UpdateInstance.KEEP_WEIGHT);
     }
@@ -145,7 +145,7 @@ public final class Fixtures {
     }
 
     /** Returns an update that changes only the health checks, regardless of the instance's lease. */
-    public static UpdateInstance updateChecks(String path, Check... checks) {
+    public static UpdateInstance updateChecks(String path, HealthCheck... checks) {
         return new UpdateInstance(
                 key(path),
                 UpdateInstance.ANY,
@@ -162,12 +162,12 @@ public final class Fixtures {
     }
 
     /** Returns a command that sets a permanent status override on an instance. */
-    public static SetOverride override(String path, Status status) {
+    public static SetOverride override(String path, DeclaredStatus status) {
         return override(path, status, 0);
     }
 
     /** Returns a command that sets a permanent status override on a scope. */
-    public static SetOverride override(OverrideScope scope, Status status) {
+    public static SetOverride override(OverrideScope scope, DeclaredStatus status) {
         return new SetOverride(scope, status, "maintenance", "operator", 0);
     }
 
@@ -177,7 +177,7 @@ public final class Fixtures {
     }
 
     /** Returns a command that sets a status override that expires after the given time, or never if that is 0. */
-    public static SetOverride override(String path, Status status, long expiresAfterMillis) {
+    public static SetOverride override(String path, DeclaredStatus status, long expiresAfterMillis) {
         return new SetOverride(OverrideScope.of(key(path)), status, "maintenance", "operator", expiresAfterMillis);
     }
 }

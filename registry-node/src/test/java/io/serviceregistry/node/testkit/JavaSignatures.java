@@ -23,7 +23,7 @@ public final class JavaSignatures {
     /** Prefix of the lines for abstract methods. No such line may be added, because existing implementations would lack the method. */
     public static final String TO_IMPLEMENT = "implement ";
 
-    private static final String OURS = "io.serviceregistry.";
+    private static final String PROJECT_PREFIX = "io.serviceregistry.";
 
     private JavaSignatures() {}
 
@@ -60,7 +60,7 @@ public final class JavaSignatures {
             lines.add("type " + name + " is a " + type.getSuperclass().getName());
         }
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
-            if (isOffered(constructor, open)) {
+            if (isAccessible(constructor, open)) {
                 lines.add("new " + name + parameters(constructor));
             }
         }
@@ -78,7 +78,9 @@ public final class JavaSignatures {
     }
 
     private static void add(String type, Method method, boolean open, SortedSet<String> lines) {
-        if (!method.getDeclaringClass().getName().startsWith(OURS) || method.isBridge() || !isOffered(method, open)) {
+        if (!method.getDeclaringClass().getName().startsWith(PROJECT_PREFIX)
+                || method.isBridge()
+                || !isAccessible(method, open)) {
             return;
         }
         String signature =
@@ -89,7 +91,7 @@ public final class JavaSignatures {
         }
     }
 
-    private static boolean isOffered(Executable member, boolean open) {
+    private static boolean isAccessible(Executable member, boolean open) {
         return Modifier.isPublic(member.getModifiers()) || open && Modifier.isProtected(member.getModifiers());
     }
 

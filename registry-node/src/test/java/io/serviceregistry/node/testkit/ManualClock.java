@@ -10,14 +10,14 @@ import java.util.PriorityQueue;
  *
  * <p>Monotonic time starts below zero, as a real monotonic clock may, to expose code that treats zero as "never".
  */
-public final class ManualClock implements Clock, Timeline {
+public final class ManualClock implements Clock, VirtualTimeline {
     /** The initial monotonic time of a new clock. */
     public static final long START_NANOS = -Duration.ofHours(1).toNanos();
 
-    private record Planned(long atNanos, long order, Runnable task) {}
+    private record ScheduledTask(long atNanos, long order, Runnable task) {}
 
-    private final PriorityQueue<Planned> planned =
-            new PriorityQueue<>(Comparator.comparingLong(Planned::atNanos).thenComparingLong(Planned::order));
+    private final PriorityQueue<ScheduledTask> tasks = new PriorityQueue<>(
+            Comparator.comparingLong(ScheduledTask::atNanos).thenComparingLong(ScheduledTask::order));
     private long nowNanos = START_NANOS;
     private long order;
 
@@ -38,14 +38,14 @@ public final class ManualClock implements Clock, Timeline {
 
     @Override
     public void at(long nanos, Runnable task) {
-        planned.add(new Planned(Math.max(nanos, nowNanos), order++, task));
+        tasks.add(new ScheduledTask(Math.max(nanos, nowNanos), order++, task));
     }
 
     /** Advances the clock, and runs the tasks that become due in order. */
     public void advance(Duration duration) {
         long endNanos = nowNanos + duration.toNanos();
-        for (Planned next = planned.peek(); next != null && next.atNanos() <= endNanos; next = planned.peek()) {
-            planned.remove();
+        for (ScheduledTask next = tasks.peek(); next != null && next.atNanos() <= endNanos; next = tasks.peek()) {
+            tasks.remove();
             nowNanos = next.atNanos();
             next.task().run();
         }

@@ -26,15 +26,15 @@ public final class ManualConsensus implements ConsensusView {
     }
 
     /** Makes this node the ready leader of a term, with an entry of that term committed. */
-    public ManualConsensus leads(long newTerm) {
-        elected(newTerm);
+    public ManualConsensus becomeLeader(long newTerm) {
+        becomeUnreadyLeader(newTerm);
         ready = true;
         readyTerm = newTerm;
         return this;
     }
 
     /** Makes this node the leader of a term, with no entry of that term committed yet. */
-    public ManualConsensus elected(long newTerm) {
+    public ManualConsensus becomeUnreadyLeader(long newTerm) {
         term = newTerm;
         role = Role.LEADER;
         leaderId = nodeId;
@@ -43,7 +43,7 @@ public final class ManualConsensus implements ConsensusView {
     }
 
     /** Makes this node a follower of the given leader, or of no known leader if that is null. */
-    public ManualConsensus follows(@Nullable String leader, long newTerm) {
+    public ManualConsensus becomeFollower(@Nullable String leader, long newTerm) {
         term = newTerm;
         role = Role.FOLLOWER;
         leaderId = leader;
@@ -52,15 +52,15 @@ public final class ManualConsensus implements ConsensusView {
     }
 
     /** Changes the role to follower but leaves the term, as Ratis briefly does for a deposed leader. */
-    public void losesItsRole() {
+    public void stepDown() {
         role = Role.FOLLOWER;
     }
 
-    public void termIs(long newTerm) {
+    public void setTerm(long newTerm) {
         term = newTerm;
     }
 
-    public void commitIndexIs(long index) {
+    public void setCommitIndex(long index) {
         commitIndex = index;
     }
 
@@ -70,7 +70,7 @@ public final class ManualConsensus implements ConsensusView {
     }
 
     /** Starts a membership change, during which there is no committed set of voters. */
-    public void membershipChanges() {
+    public void startMembershipChange() {
         voters = Optional.empty();
     }
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.testkit;
 
-import io.serviceregistry.node.disk.DiskProgress;
-import io.serviceregistry.node.disk.NodeDisk;
+import io.serviceregistry.node.storage.disk.DiskProgress;
+import io.serviceregistry.node.storage.disk.MonitoredDisk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,16 +9,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** A fake of the disk progress of a node and its followers, controlled by the test. */
-public final class ManualDisk implements NodeDisk {
+public final class ManualDisk implements MonitoredDisk {
     private final Map<String, Long> acknowledged = new TreeMap<>();
-    private final List<String> handOvers = new ArrayList<>();
-    private CompletableFuture<Void> answer = new CompletableFuture<>();
+    private final List<String> transfers = new ArrayList<>();
+    private CompletableFuture<Void> transferResult = new CompletableFuture<>();
     private DiskProgress progress = DiskProgress.NONE;
     private boolean open = true;
 
     /** Sets how far the log has been appended, and how far it has been flushed to disk. */
     public void log(long appended, long flushed) {
-        progress = new DiskProgress(appended, flushed, progress.votesBegun(), progress.votesWritten());
+        progress = new DiskProgress(appended, flushed, progress.votesStarted(), progress.votesWritten());
     }
 
     /** Sets how many writes of the term and vote have started, and how many have completed. */
@@ -37,13 +37,13 @@ public final class ManualDisk implements NodeDisk {
     }
 
     /** Sets the future that later leadership transfers return. */
-    public void answerHandOversWith(CompletableFuture<Void> next) {
-        answer = next;
+    public void setTransferResult(CompletableFuture<Void> next) {
+        transferResult = next;
     }
 
     /** Returns the targets of all leadership transfers attempted so far. */
-    public List<String> handOvers() {
-        return handOvers;
+    public List<String> transfers() {
+        return transfers;
     }
 
     @Override
@@ -55,13 +55,13 @@ public final class ManualDisk implements NodeDisk {
     }
 
     @Override
-    public Map<String, Long> acknowledged() {
+    public Map<String, Long> followerIndexes() {
         return acknowledged;
     }
 
     @Override
-    public CompletableFuture<Void> handOver(String follower) {
-        handOvers.add(follower);
-        return answer;
+    public CompletableFuture<Void> transferLeadership(String follower) {
+        transfers.add(follower);
+        return transferResult;
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.testkit;
 
-import io.serviceregistry.node.replication.Peers;
+import io.serviceregistry.node.replication.PeerTransport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,62 +8,62 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** A fake peer transport that records requests, and lets the test decide when and how each one completes. */
-public final class ManualPeers implements Peers {
+public final class ManualPeers implements PeerTransport {
     /** A recorded request to a peer, and the future through which the test responds. */
-    public record Asked<Q, A>(String nodeId, Q question, CompletableFuture<A> answer) {}
+    public record PeerRequest<Q, A>(String nodeId, Q payload, CompletableFuture<A> response) {}
 
-    private final List<Asked<List<ForwardedCommand>, List<ForwardedOutcome>>> forwards = new ArrayList<>();
-    private final List<Asked<Long, ReadIndexAnswer>> readIndexes = new ArrayList<>();
-    private final List<Asked<String, Long>> terms = new ArrayList<>();
-    private final List<Asked<Long, OptionalLong>> digests = new ArrayList<>();
+    private final List<PeerRequest<List<ForwardedCommand>, List<ForwardedOutcome>>> forwards = new ArrayList<>();
+    private final List<PeerRequest<Long, ReadIndexResult>> readIndexes = new ArrayList<>();
+    private final List<PeerRequest<String, Long>> terms = new ArrayList<>();
+    private final List<PeerRequest<Long, OptionalLong>> digests = new ArrayList<>();
 
     /** Returns the batches of commands forwarded so far. */
-    public List<Asked<List<ForwardedCommand>, List<ForwardedOutcome>>> forwards() {
+    public List<PeerRequest<List<ForwardedCommand>, List<ForwardedOutcome>>> forwards() {
         return forwards;
     }
 
     /** Returns the read index requests so far, each with its term. */
-    public List<Asked<Long, ReadIndexAnswer>> readIndexes() {
+    public List<PeerRequest<Long, ReadIndexResult>> readIndexes() {
         return readIndexes;
     }
 
     /** Returns the requests for a peer's current term so far. */
-    public List<Asked<String, Long>> terms() {
+    public List<PeerRequest<String, Long>> terms() {
         return terms;
     }
 
     /** Returns the state digest requests so far, each with its log index. */
-    public List<Asked<Long, OptionalLong>> digests() {
+    public List<PeerRequest<Long, OptionalLong>> digests() {
         return digests;
     }
 
     @Override
     public CompletableFuture<List<ForwardedOutcome>> forward(
             String nodeId, List<ForwardedCommand> commands, Duration timeout) {
-        Asked<List<ForwardedCommand>, List<ForwardedOutcome>> asked =
-                new Asked<>(nodeId, commands, new CompletableFuture<>());
-        forwards.add(asked);
-        return asked.answer();
+        PeerRequest<List<ForwardedCommand>, List<ForwardedOutcome>> call =
+                new PeerRequest<>(nodeId, commands, new CompletableFuture<>());
+        forwards.add(call);
+        return call.response();
     }
 
     @Override
-    public CompletableFuture<ReadIndexAnswer> readIndex(String nodeId, long term, Duration timeout) {
-        Asked<Long, ReadIndexAnswer> asked = new Asked<>(nodeId, term, new CompletableFuture<>());
-        readIndexes.add(asked);
-        return asked.answer();
+    public CompletableFuture<ReadIndexResult> readIndex(String nodeId, long term, Duration timeout) {
+        PeerRequest<Long, ReadIndexResult> call = new PeerRequest<>(nodeId, term, new CompletableFuture<>());
+        readIndexes.add(call);
+        return call.response();
     }
 
     @Override
     public CompletableFuture<Long> currentTerm(String nodeId, Duration timeout) {
-        Asked<String, Long> asked = new Asked<>(nodeId, nodeId, new CompletableFuture<>());
-        terms.add(asked);
-        return asked.answer();
+        PeerRequest<String, Long> call = new PeerRequest<>(nodeId, nodeId, new CompletableFuture<>());
+        terms.add(call);
+        return call.response();
     }
 
     @Override
     public CompletableFuture<OptionalLong> stateDigest(String nodeId, long logIndex, Duration timeout) {
-        Asked<Long, OptionalLong> asked = new Asked<>(nodeId, logIndex, new CompletableFuture<>());
-        digests.add(asked);
-        return asked.answer();
+        PeerRequest<Long, OptionalLong> call = new PeerRequest<>(nodeId, logIndex, new CompletableFuture<>());
+        digests.add(call);
+        return call.response();
     }
 }

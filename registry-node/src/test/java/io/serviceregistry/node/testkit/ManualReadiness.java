@@ -1,11 +1,11 @@
 package io.serviceregistry.node.testkit;
 
-import io.serviceregistry.node.core.access.Rights;
-import io.serviceregistry.node.service.Readiness;
+import io.serviceregistry.node.api.cluster.NodeReadiness;
+import io.serviceregistry.node.core.access.Permissions;
 import java.util.Optional;
 
 /** A fake of a node's readiness to serve, controlled by the test. Initially ready. */
-public final class ManualReadiness implements Readiness {
+public final class ManualReadiness implements NodeReadiness {
     private volatile Optional<String> notReadyReason = Optional.empty();
     private volatile Optional<String> divergence = Optional.empty();
 
@@ -15,8 +15,8 @@ public final class ManualReadiness implements Readiness {
     }
 
     /** Marks the node's state as diverged, with the given description. */
-    public void diverges(String how) {
-        divergence = Optional.of(how);
+    public void diverges(String description) {
+        divergence = Optional.of(description);
     }
 
     @Override
@@ -35,7 +35,7 @@ public final class ManualReadiness implements Readiness {
     }
 
     @Override
-    public boolean mayBeRevoked(Rights rights) {
+    public boolean mayBeRevoked(Permissions rights) {
         return false;
     }
 }

@@ -2,17 +2,17 @@ package io.serviceregistry.node.testkit;
 
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.Entry;
-import io.serviceregistry.node.core.command.EntryHeader;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntry;
+import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.Replicator;
-import io.serviceregistry.node.replication.Views;
+import io.serviceregistry.node.replication.ViewPublisher;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,23 +22,23 @@ import java.util.function.Consumer;
 
 /** A fake single-node log that holds each proposal until the test commits, loses or rejects it. */
 public final class ManualReplicator implements Replicator {
-    private record Proposal(Entry entry, CompletableFuture<List<Result>> results) {}
+    private record Proposal(LogEntry entry, CompletableFuture<List<CommandResult>> results) {}
 
     private final RegistryState state = new RegistryState(StateImage.empty());
-    private final Queue<Proposal> open = new ArrayDeque<>();
-    private final List<Entry> proposed = new ArrayList<>();
+    private final Queue<Proposal> pending = new ArrayDeque<>();
+    private final List<LogEntry> proposed = new ArrayList<>();
     private final List<Consumer<ChangeSet>> listeners = new ArrayList<>();
-    private final Views views;
+    private final ViewPublisher views;
     private int commandBytes = 100;
     private long index;
 
     /** Creates an empty log whose view waiters are completed on the calling thread. */
     public ManualReplicator() {
-        views = new Views(new CatalogView(state.image()), Runnable::run);
+        views = new ViewPublisher(new CatalogView(state.image()), Runnable::run);
     }
 
     /** Returns the publisher of the views after each applied entry. */
-    public Views views() {
+    public ViewPublisher views() {
         return views;
     }
 
@@ -48,7 +48,7 @@ public final class ManualReplicator implements Replicator {
     }
 
     /** Sets the size in bytes that is reported for every command. */
-    public void sizesAre(int bytes) {
+    public void setCommandBytes(int bytes) {
         commandBytes = bytes;
     }
 
@@ -58,15 +58,15 @@ public final class ManualReplicator implements Replicator {
     }
 
     @Override
-    public CompletableFuture<List<Result>> propose(Entry entry) {
+    public CompletableFuture<List<CommandResult>> propose(LogEntry entry) {
         Proposal proposal = new Proposal(entry, new CompletableFuture<>());
-        open.add(proposal);
+        pending.add(proposal);
         proposed.add(entry);
         return proposal.results();
     }
 
     /** Returns all entries proposed so far. */
-    public List<Entry> proposed() {
+    public List<LogEntry> proposed() {
         return proposed;
     }
 
@@ -79,42 +79,44 @@ public final class ManualReplicator implements Replicator {
 
     /** Returns the number of entries that are proposed but not yet committed, lost or rejected. */
     public int inFlight() {
-        return open.size();
+        return pending.size();
     }
 
     /** Commits and applies the oldest pending entry. */
-    public List<Result> commit() {
-        Proposal proposal = open.remove();
-        List<Result> results = apply(proposal.entry());
+    public List<CommandResult> commit() {
+        Proposal proposal = pending.remove();
+        List<CommandResult> results = apply(proposal.entry());
         proposal.results().complete(results);
         return results;
     }
 
     /** Commits and applies all pending entries. */
     public void commitAll() {
-        while (!open.isEmpty()) {
+        while (!pending.isEmpty()) {
             commit();
         }
     }
 
     /** Fails the oldest pending entry with an indeterminate outcome. */
     public void lose() {
-        open.remove().results().completeExceptionally(new IndeterminateOutcomeException("lost"));
+        pending.remove().results().completeExceptionally(new IndeterminateOutcomeException("lost"));
     }
 
     /** Fails the oldest pending entry as not proposed. */
-    public void refuse() {
-        open.remove().results().completeExceptionally(new NotProposedException(NotProposedException.Reason.NOT_LEADER));
+    public void reject() {
+        pending.remove()
+                .results()
+                .completeExceptionally(new NotProposedException(NotProposedException.Reason.NOT_LEADER));
     }
 
     /** Applies an entry directly, as if another node had proposed it. */
-    public List<Result> apply(Entry entry) {
+    public List<CommandResult> apply(LogEntry entry) {
         index++;
-        state.beginEntry(new EntryHeader(entry.proposerTerm(), index, entry.proposerTerm(), entry.timeMillis()));
-        List<Result> results = new ArrayList<>();
+        state.beginEntry(new LogEntryHeader(entry.proposerTerm(), index, entry.proposerTerm(), entry.timeMillis()));
+        List<CommandResult> results = new ArrayList<>();
         List<ChangeSet> changes = new ArrayList<>();
         for (LoggedCommand command : entry.commands()) {
-            RegistryState.Applied applied = state.apply(command);
+            RegistryState.ApplyResult applied = state.apply(command);
             results.add(applied.result());
             if (applied.changes() != null) {
                 changes.add(applied.changes());
@@ -126,9 +128,9 @@ public final class ManualReplicator implements Replicator {
     }
 
     /** Applies commands at the given registry time, in the term of the last entry or else in term 1. */
-    public List<Result> apply(long timeMillis, Command... commands) {
+    public List<CommandResult> apply(long timeMillis, Command... commands) {
         long term = Math.max(1, state.image().scalars().term());
-        return apply(new Entry(
+        return apply(new LogEntry(
                 term,
                 timeMillis,
                 List.of(commands).stream().map(LoggedCommand::internal).toList()));

@@ -9,12 +9,12 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A scheduled executor in virtual time. Tasks run in a deterministic order when its {@link Timeline} reaches their time. */
+/** A scheduled executor in virtual time. Tasks run in a deterministic order when its {@link VirtualTimeline} reaches their time. */
 public final class ManualScheduler extends AbstractExecutorService implements ScheduledExecutorService {
-    private final Timeline time;
+    private final VirtualTimeline time;
     private boolean shutdown;
 
-    public ManualScheduler(Timeline time) {
+    public ManualScheduler(VirtualTimeline time) {
         this.time = time;
     }
 
@@ -25,7 +25,7 @@ public final class ManualScheduler extends AbstractExecutorService implements Sc
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        return plan(new Task<Void>(
+        return enqueue(new Task<Void>(
                 () -> {
                     task.run();
                     return null;
@@ -35,7 +35,7 @@ public final class ManualScheduler extends AbstractExecutorService implements Sc
 
     @Override
     public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
-        return plan(new Task<>(task, time.nowNanos() + unit.toNanos(delay)));
+        return enqueue(new Task<>(task, time.nowNanos() + unit.toNanos(delay)));
     }
 
     @Override
@@ -48,7 +48,7 @@ public final class ManualScheduler extends AbstractExecutorService implements Sc
         throw new UnsupportedOperationException("nothing repeats here yet");
     }
 
-    private <V> Task<V> plan(Task<V> task) {
+    private <V> Task<V> enqueue(Task<V> task) {
         time.at(task.atNanos, task);
         return task;
     }

@@ -8,9 +8,9 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CompareStates;
 import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.EndDue;
-import io.serviceregistry.node.core.command.EntryHeader;
 import io.serviceregistry.node.core.command.ExpireLeases;
 import io.serviceregistry.node.core.command.FoundCluster;
+import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
@@ -21,20 +21,20 @@ import io.serviceregistry.node.core.command.ReportCheck;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.command.SetOverride;
 import io.serviceregistry.node.core.command.UpdateInstance;
-import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.DigestReport;
 import io.serviceregistry.node.core.model.Endpoint;
 import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.HealthCheck;
 import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceOrigin;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.Probe;
-import io.serviceregistry.node.core.model.StateReport;
-import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.core.model.ProbeSpec;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
@@ -52,10 +52,11 @@ import java.util.TreeMap;
  */
 public final class RandomLog {
     /** A generated log entry. */
-    public record LogEntry(EntryHeader header, List<LoggedCommand> commands) {}
+    public record LogEntry(LogEntryHeader header, List<LoggedCommand> commands) {}
 
     private static final List<String> SERVICES = List.of("a", "b");
-    private static final List<Long> NONSENSE = List.of(0L, 1L, -1L, -2L, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 40);
+    private static final List<Long> EXTREME_VALUES =
+            List.of(0L, 1L, -1L, -2L, Long.MAX_VALUE, Long.MIN_VALUE, 1L << 40);
     private static final int INSTANCES = 9;
     private static final int CLIENTS = 3;
 
@@ -63,7 +64,7 @@ public final class RandomLog {
     private final List<LoggedCommand> sent = new ArrayList<>();
     private final long[] sequences = new long[CLIENTS];
     private final List<LeaseRef> seenBefore = new ArrayList<>();
-    private final boolean nonsense;
+    private final boolean extreme;
     private final boolean newest;
     private long term = 1;
     private long requestWindowMillis = 8_000;
@@ -73,14 +74,14 @@ public final class RandomLog {
         this(seed, false);
     }
 
-    private RandomLog(long seed, boolean nonsense) {
+    private RandomLog(long seed, boolean extreme) {
         this.random = new SplittableRandom(seed);
-        this.nonsense = nonsense;
+        this.extreme = extreme;
         this.newest = seed % 2 == 0;
     }
 
     /** Returns a generator whose numbers may be extreme or invalid, even in client requests. */
-    public static RandomLog nonsense(long seed) {
+    public static RandomLog extreme(long seed) {
         return new RandomLog(seed, true);
     }
 
@@ -99,21 +100,22 @@ public final class RandomLog {
         if (oneIn(25)) {
             term++;
         }
-        if (image.scalars().begunTerm() != term && !oneIn(4)) {
+        if (image.scalars().startedTerm() != term && !oneIn(4)) {
             commands.add(LoggedCommand.internal(new BeginTerm(proposerTerm())));
         }
         for (int i = random.nextInt(4); i > 0; i--) {
             commands.add(command(image));
         }
         if (oneIn(image.featureLevel() >= FeatureLevel.PROBES ? 3 : 30)) {
-            commands.add(LoggedCommand.internal(aboutChecks(image)));
+            commands.add(LoggedCommand.internal(healthCheckCommand(image)));
         }
         for (Lease lease : image.leases().values()) {
             if (oneIn(4)) {
                 seenBefore.add(new LeaseRef(lease.id(), lease.renewals()));
             }
         }
-        return new LogEntry(new EntryHeader(term, image.logIndex() + 1, proposerTerm(), number(time(image))), commands);
+        return new LogEntry(
+                new LogEntryHeader(term, image.logIndex() + 1, proposerTerm(), number(time(image))), commands);
     }
 
     private long time(StateImage image) {
@@ -121,7 +123,7 @@ public final class RandomLog {
             case 0, 1:
                 return image.timeMillis();
             case 8:
-                return momentous(image);
+                return boundaryTime(image);
             case 2:
                 return image.timeMillis() - random.nextLong(5_000);
             case 3:
@@ -132,12 +134,12 @@ public final class RandomLog {
     }
 
     /** Returns a time at which some deadline is exactly due, to expose off-by-one errors. */
-    private long momentous(StateImage image) {
+    private long boundaryTime(StateImage image) {
         List<Long> times = new ArrayList<>(List.of(image.scalars().graceUntilMillis()));
         image.leases().values().forEach(lease -> times.add(lease.deadlineMillis()));
-        image.clients().values().forEach(client -> times.add(client.checkAtMillis()));
-        image.lapses().values().forEach(lapse -> times.add(lapse.countsUntilMillis()));
-        image.holds().values().forEach(hold -> times.add(hold.untilMillis()));
+        image.clients().values().forEach(client -> times.add(client.cleanupAtMillis()));
+        image.expiries().values().forEach(lapse -> times.add(lapse.countsUntilMillis()));
+        image.preserved().values().forEach(hold -> times.add(hold.untilMillis()));
         image.overrides().values().forEach(override -> times.add(override.expiresAtMillis()));
         image.services().values().stream()
                 .flatMap(service -> service.instances().values().stream())
@@ -153,9 +155,9 @@ public final class RandomLog {
 
     private LoggedCommand command(StateImage image) {
         if (!sent.isEmpty() && oneIn(5)) {
-            return sentAgain(image);
+            return retry(image);
         }
-        Command command = internalOrNot(image);
+        Command command = randomCommand(image);
         boolean ofClient = command instanceof RegisterInstance
                 || command instanceof UpdateInstance
                 || command instanceof DeregisterInstance
@@ -169,7 +171,7 @@ public final class RandomLog {
     }
 
     /** Returns a retry of an earlier request of any age, occasionally with a different command. */
-    private LoggedCommand sentAgain(StateImage image) {
+    private LoggedCommand retry(StateImage image) {
         int back = oneIn(3) ? sent.size() : Math.min(sent.size(), 6);
         LoggedCommand former = sent.get(sent.size() - 1 - random.nextInt(back));
         Command command = oneIn(10) ? updateInstance(image) : former.command();
@@ -190,7 +192,7 @@ public final class RandomLog {
                 : LoggedCommand.NO_LIMIT;
     }
 
-    private Command internalOrNot(StateImage image) {
+    private Command randomCommand(StateImage image) {
         switch (random.nextInt(25)) {
             case 0, 1, 2, 3, 4:
                 return new RegisterInstance(spec(), oneOf(List.of(Condition.values())), oneIn(2) ? leaseId(image) : 0);
@@ -205,7 +207,7 @@ public final class RandomLog {
             case 12, 13:
                 return new SetOverride(
                         scope(),
-                        oneOf(List.of(Status.values())),
+                        oneOf(List.of(DeclaredStatus.values())),
                         "why",
                         "who",
                         oneIn(2) ? 0 : number(1 + random.nextLong(4_000)));
@@ -232,11 +234,12 @@ public final class RandomLog {
      * Returns a command that needs the feature level of probes. It uses few instances, so that check definitions often replace earlier
      * ones.
      */
-    private Command aboutChecks(StateImage image) {
+    private Command healthCheckCommand(StateImage image) {
         InstanceKey key = Fixtures.key("a/i-" + random.nextInt(2));
-        Origin origin = oneIn(2) ? Origin.NONE : new Origin("door", "" + random.nextInt(2));
+        InstanceOrigin origin = oneIn(2) ? InstanceOrigin.NONE : new InstanceOrigin("door", "" + random.nextInt(2));
         long leaseId = oneIn(6) ? leaseId(image) : UpdateInstance.ANY;
-        List<Check> checks = oneIn(2) ? List.of(richCheck("disk")) : List.of(richCheck("port"), richCheck("disk"));
+        List<HealthCheck> checks =
+                oneIn(2) ? List.of(richCheck("disk")) : List.of(richCheck("port"), richCheck("disk"));
         return switch (random.nextInt(5)) {
             case 0 ->
                 Fixtures.register(spec().toBuilder()
@@ -278,19 +281,19 @@ public final class RandomLog {
                 number(oneIn(2) ? revision : revision - 1 + random.nextInt(3)));
     }
 
-    private Check richCheck(String name) {
-        return new Check(
+    private HealthCheck richCheck(String name) {
+        return new HealthCheck(
                 name,
                 oneIn(3) ? CheckStatus.PASSING : CheckStatus.CRITICAL,
                 "",
                 oneIn(3) ? null : probe(),
-                number(oneOf(List.of(Check.NEVER_REMOVE, 300L, 2_000L))),
-                number(Check.UNDATED));
+                number(oneOf(List.of(HealthCheck.NEVER_REMOVE, 300L, 2_000L))),
+                number(HealthCheck.NO_TIMESTAMP));
     }
 
-    private Probe probe() {
-        Probe probe = new Probe(
-                Probe.Kind.GRPC,
+    private ProbeSpec probe() {
+        ProbeSpec probe = new ProbeSpec(
+                ProbeSpec.Kind.GRPC,
                 oneIn(12) ? "missing" : "",
                 "",
                 "",
@@ -307,9 +310,9 @@ public final class RandomLog {
 
     /** Returns a consistency check at a recent or arbitrary index, with matching, differing or missing digests. */
     private CompareStates compareStates(StateImage image) {
-        List<StateReport> reports = new ArrayList<>();
+        List<DigestReport> reports = new ArrayList<>();
         for (int i = 1; i <= 3 + 2 * random.nextInt(2); i++) {
-            reports.add(new StateReport("n" + i, oneIn(4) ? null : oneIn(4) ? random.nextLong(3) : image.digest()));
+            reports.add(new DigestReport("n" + i, oneIn(4) ? null : oneIn(4) ? random.nextLong(3) : image.digest()));
         }
         return new CompareStates(number(proposerTerm()), number(image.logIndex() + 1 - random.nextInt(4)), reports);
     }
@@ -335,7 +338,7 @@ public final class RandomLog {
                 key(),
                 oneIn(2) ? UpdateInstance.ANY : leaseId(image),
                 revision,
-                oneIn(2) ? null : oneOf(List.of(Status.values())),
+                oneIn(2) ? null : oneOf(List.of(DeclaredStatus.values())),
                 oneIn(2) ? null : Fixtures.metadata("version", "" + random.nextInt(3)),
                 oneIn(2) ? null : checks(),
                 random.nextInt(3));
@@ -348,15 +351,15 @@ public final class RandomLog {
                 .tags(List.of("blue"))
                 .zone(zone())
                 .weight(1 + random.nextInt(3))
-                .status(oneIn(3) ? oneOf(List.of(Status.values())) : Status.UP)
+                .status(oneIn(3) ? oneOf(List.of(DeclaredStatus.values())) : DeclaredStatus.UP)
                 .checks(checks())
                 .ttlMillis(oneIn(10) ? InstanceSpec.NO_TTL : Math.max(0, number(1_000 + 500 * random.nextInt(8))))
                 .removeAfterMillis(Math.max(-1, number(oneOf(List.of(0L, InstanceSpec.NEVER_REMOVE, 2_000L, 6_000L)))))
                 .build();
     }
 
-    private List<Check> checks() {
-        return oneIn(2) ? List.of() : List.of(new Check("disk", oneOf(List.of(CheckStatus.values())), ""));
+    private List<HealthCheck> checks() {
+        return oneIn(2) ? List.of() : List.of(new HealthCheck("disk", oneOf(List.of(CheckStatus.values())), ""));
     }
 
     private InstanceKey key() {
@@ -394,7 +397,7 @@ public final class RandomLog {
 
     /** Returns the given number or, if extreme values are enabled, sometimes an extreme one. */
     private long number(long sensible) {
-        return nonsense && oneIn(4) ? oneOf(NONSENSE) : sensible;
+        return extreme && oneIn(4) ? oneOf(EXTREME_VALUES) : sensible;
     }
 
     private boolean oneIn(int n) {

@@ -16,13 +16,13 @@ public final class ReleasedNames {
     private ReleasedNames() {}
 
     /** Fails if a released name in the file is missing from the current names. */
-    public static void assertKept(String file, SortedSet<String> today) {
+    public static void assertKept(String file, SortedSet<String> current) {
         if (Released.isWritten()) {
-            SortedSet<String> all = new TreeSet<>(today);
+            SortedSet<String> all = new TreeSet<>(current);
             all.addAll(Files.exists(Released.file(file)) ? of(file) : List.of());
             Released.write(file, String.join("\n", all) + '\n');
         }
-        assertThat(today)
+        assertThat(current)
                 .as("what was released, in %s: programs written against it go on working", Released.file(file))
                 .containsAll(of(file));
     }

@@ -2,24 +2,24 @@ package io.serviceregistry.node.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.model.Check;
 import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.HealthCheck;
 import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceOrigin;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.Probe;
+import io.serviceregistry.node.core.model.ProbeSpec;
 import io.serviceregistry.node.core.model.StatusOverride;
-import io.serviceregistry.node.core.state.Agreement;
-import io.serviceregistry.node.core.state.Client;
-import io.serviceregistry.node.core.state.Hold;
-import io.serviceregistry.node.core.state.Lapse;
+import io.serviceregistry.node.core.state.ClientSession;
+import io.serviceregistry.node.core.state.CompletedRequest;
+import io.serviceregistry.node.core.state.DigestComparison;
+import io.serviceregistry.node.core.state.NodeDigestStatus;
+import io.serviceregistry.node.core.state.PreservedService;
+import io.serviceregistry.node.core.state.RecentExpiry;
 import io.serviceregistry.node.core.state.RegistryState;
-import io.serviceregistry.node.core.state.RememberedRequest;
 import io.serviceregistry.node.core.state.ReplacedLease;
 import io.serviceregistry.node.core.state.Service;
-import io.serviceregistry.node.core.state.Standing;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.Map;
 import java.util.Optional;
@@ -40,10 +40,10 @@ public final class StateInvariants {
         invariants.checkServices();
         invariants.checkLeases();
         invariants.checkOverrides();
-        invariants.checkStorms();
+        invariants.checkSelfPreservation();
         invariants.checkRequests();
-        invariants.checkAgreement();
-        assertThat(image.scalars().begunTerm())
+        invariants.checkConsistencyStatus();
+        assertThat(image.scalars().startedTerm())
                 .isLessThanOrEqualTo(image.scalars().term());
         assertThat(new RegistryState(image).image())
                 .as("the same state after a restart")
@@ -60,7 +60,7 @@ public final class StateInvariants {
             assertThat(service.lapsed())
                     .as("lapsed instances of %s", service.key())
                     .isEqualTo((int) service.instances().values().stream()
-                            .filter(Instance::lapsed)
+                            .filter(Instance::expired)
                             .count());
             service.instances().forEach((id, instance) -> {
                 assertThat(instance.key().service()).isEqualTo(service.key());
@@ -78,31 +78,31 @@ public final class StateInvariants {
         assertThat(instance.registeredRevision()).isLessThanOrEqualTo(instance.modifiedRevision());
         assertThat(instance.registeredAtMillis()).isLessThanOrEqualTo(instance.modifiedAtMillis());
         assertThat(instance.modifiedAtMillis()).isLessThanOrEqualTo(image.timeMillis());
-        Lease lease = there(image.leases().get(instance.leaseId()), instance);
+        Lease lease = require(image.leases().get(instance.leaseId()), instance);
         assertThat(lease.key()).isEqualTo(instance.key());
         assertThat(lease.ttlMillis()).isEqualTo(instance.spec().ttlMillis());
-        if (instance.lapsed()) {
+        if (instance.expired()) {
             assertThat(lease.deadlineMillis())
                     .as("deadline of the lapsed %s", instance.key())
-                    .isLessThanOrEqualTo(instance.lapsedAtMillis());
-            assertThat(instance.lapsedAtMillis()).isLessThanOrEqualTo(image.timeMillis());
-            assertThat(instance.lapses()).isPositive();
+                    .isLessThanOrEqualTo(instance.expiredAtMillis());
+            assertThat(instance.expiredAtMillis()).isLessThanOrEqualTo(image.timeMillis());
+            assertThat(instance.expiryCount()).isPositive();
         }
     }
 
     private void checkChecks(Instance instance) {
         InstanceSpec spec = instance.spec();
         if (image.featureLevel() < FeatureLevel.PROBES) {
-            assertThat(spec.origin().equals(Origin.NONE)
-                            && spec.checks().stream().allMatch(Check::isPlain))
+            assertThat(spec.origin().equals(InstanceOrigin.NONE)
+                            && spec.checks().stream().allMatch(HealthCheck::isBasic))
                     .as("%s as nodes without that level write it", spec)
                     .isTrue();
         }
-        for (Check check : spec.checks()) {
+        for (HealthCheck check : spec.checks()) {
             assertThat(check.sinceMillis()).isLessThanOrEqualTo(instance.modifiedAtMillis());
             if (check.probe() != null) {
                 assertThat(check.probe().findTarget(spec.endpoints())).isPresent();
-                assertThat(check.probe().headers()).doesNotContainValue(Probe.HIDDEN);
+                assertThat(check.probe().headers()).doesNotContainValue(ProbeSpec.REDACTED);
             }
         }
     }
@@ -134,70 +134,73 @@ public final class StateInvariants {
         }
     }
 
-    private void checkStorms() {
-        checkKeys(image.lapses(), Lapse::leaseId);
-        checkKeys(image.holds(), Hold::service);
-        for (Lapse lapse : image.lapses().values()) {
+    private void checkSelfPreservation() {
+        checkKeys(image.expiries(), RecentExpiry::leaseId);
+        checkKeys(image.preserved(), PreservedService::service);
+        for (RecentExpiry lapse : image.expiries().values()) {
             Lease lease = image.leases().get(lapse.leaseId());
             assertThat(lease == null)
                     .as("a lapse without its lease is marked as removed: %s", lapse)
                     .isEqualTo(lapse.removed());
             if (lease != null) {
                 assertThat(lease.key().service()).isEqualTo(lapse.service());
-                assertThat(instance(lease).lapsed()).as("%s counts", lapse).isTrue();
+                assertThat(instance(lease).expired()).as("%s counts", lapse).isTrue();
             }
         }
-        if (image.featureLevel() < FeatureLevel.SILENT_PLACES) {
-            assertThat(image.lapses().values())
+        if (image.featureLevel() < FeatureLevel.PARTITION_DETECTION) {
+            assertThat(image.expiries().values())
                     .as("lapses as nodes without that level write them")
                     .allMatch(lapse -> lapse.zone().isEmpty());
-            assertThat(image.holds().values())
+            assertThat(image.preserved().values())
                     .as("holds as nodes without that level write them")
-                    .allMatch(hold -> hold.enough() == Hold.ALL);
+                    .allMatch(hold -> hold.minLive() == PreservedService.ALL);
         }
-        for (Hold hold : image.holds().values()) {
-            Service held = there(image.services().get(hold.service()), hold);
-            assertThat(hold.enough() == Hold.ALL || held.instances().size() - held.lapsed() < hold.enough())
+        for (PreservedService hold : image.preserved().values()) {
+            Service held = require(image.services().get(hold.service()), hold);
+            assertThat(hold.minLive() == PreservedService.ALL
+                            || held.instances().size() - held.lapsed() < hold.minLive())
                     .as("fewer are alive than %s waits for", hold)
                     .isTrue();
-            assertThat(image.lapses().values())
+            assertThat(image.expiries().values())
                     .as("lapsed instances that keep %s", hold)
                     .anyMatch(lapse -> lapse.service().equals(hold.service()) && !lapse.removed());
         }
     }
 
     private Instance instance(Lease lease) {
-        Service service = there(image.services().get(lease.key().service()), lease);
-        return there(service.instances().get(lease.key().instanceId()), lease);
+        Service service = require(image.services().get(lease.key().service()), lease);
+        return require(service.instances().get(lease.key().instanceId()), lease);
     }
 
     private void checkRequests() {
-        checkKeys(image.clients(), Client::id);
-        checkKeys(image.requests(), RememberedRequest::key);
-        for (RememberedRequest request : image.requests().values()) {
+        checkKeys(image.clients(), ClientSession::id);
+        checkKeys(image.requests(), CompletedRequest::key);
+        for (CompletedRequest request : image.requests().values()) {
             assertThat(image.clients()).containsKey(request.key().clientId());
             assertThat(request.result().position().revision()).isLessThanOrEqualTo(image.revision());
             assertThat(request.result().position().logIndex()).isLessThanOrEqualTo(image.logIndex());
             assertThat(request.result().position().timeMillis()).isLessThanOrEqualTo(image.timeMillis());
         }
-        for (Client client : image.clients().values()) {
-            assertThat(client.checkAtMillis()).as("time to look at %s", client).isGreaterThan(image.timeMillis());
+        for (ClientSession client : image.clients().values()) {
+            assertThat(client.cleanupAtMillis())
+                    .as("time to look at %s", client)
+                    .isGreaterThan(image.timeMillis());
         }
     }
 
-    private void checkAgreement() {
-        Agreement agreement = image.agreement();
+    private void checkConsistencyStatus() {
+        DigestComparison agreement = image.comparison();
         assertThat(agreement.comparedIndex()).isLessThanOrEqualTo(image.logIndex());
-        for (Standing standing : agreement.standings()) {
-            assertThat(standing.agreedIndex()).isLessThanOrEqualTo(agreement.comparedIndex());
-            assertThat(standing.differedIndex()).isLessThanOrEqualTo(agreement.comparedIndex());
-            assertThat(standing.agreedIndex() == standing.differedIndex())
-                    .as("%s was right and wrong at once, unless never compared", standing)
-                    .isEqualTo(standing.agreedIndex() == 0 && standing.differedIndex() == 0);
+        for (NodeDigestStatus status : agreement.nodes()) {
+            assertThat(status.matchedIndex()).isLessThanOrEqualTo(agreement.comparedIndex());
+            assertThat(status.divergedIndex()).isLessThanOrEqualTo(agreement.comparedIndex());
+            assertThat(status.matchedIndex() == status.divergedIndex())
+                    .as("%s was right and wrong at once, unless never compared", status)
+                    .isEqualTo(status.matchedIndex() == 0 && status.divergedIndex() == 0);
         }
     }
 
-    private static <T> T there(@Nullable T value, Object of) {
+    private static <T> T require(@Nullable T value, Object of) {
         return Optional.ofNullable(value).orElseThrow(() -> new AssertionError("nothing there for " + of));
     }
 

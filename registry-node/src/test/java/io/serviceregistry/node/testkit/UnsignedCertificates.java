@@ -22,8 +22,8 @@ public final class UnsignedCertificates {
     private static final int IP_ADDRESS = 0x87;
     private static final int SEQUENCE = 0x30;
     private static final byte[] ED25519 = hex("300506032b6570");
-    private static final byte[] NOBODY = hex("300c310a300806035504030c0178"); // CN=x
-    private static final byte[] A_DAY = element(0x17, "260101000000Z".getBytes(UTF_8));
+    private static final byte[] DUMMY_NAME = hex("300c310a300806035504030c0178"); // CN=x
+    private static final byte[] DUMMY_DATE = element(0x17, "260101000000Z".getBytes(UTF_8));
 
     private UnsignedCertificates() {}
 
@@ -47,9 +47,9 @@ public final class UnsignedCertificates {
                 SEQUENCE,
                 hex("a003020102020101"), // version 3, serial number 1
                 ED25519,
-                NOBODY,
-                element(SEQUENCE, A_DAY, A_DAY),
-                NOBODY,
+                DUMMY_NAME,
+                element(SEQUENCE, DUMMY_DATE, DUMMY_DATE),
+                DUMMY_NAME,
                 element(SEQUENCE, ED25519, element(0x03, new byte[33])),
                 element(0xA3, element(SEQUENCE, element(SEQUENCE, hex("0603551d11"), element(0x04, names)))));
         return (X509Certificate) CertificateFactory.getInstance("X.509")

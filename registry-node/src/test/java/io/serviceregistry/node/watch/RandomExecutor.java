@@ -11,24 +11,24 @@ import org.jspecify.annotations.Nullable;
  * order.
  */
 final class RandomExecutor implements Executor {
-    private final @Nullable SplittableRandom lot;
+    private final @Nullable SplittableRandom random;
     private final List<Runnable> tasks = new ArrayList<>();
 
-    private RandomExecutor(@Nullable SplittableRandom lot) {
-        this.lot = lot;
+    private RandomExecutor(@Nullable SplittableRandom random) {
+        this.random = random;
     }
 
     static RandomExecutor inOrder() {
         return new RandomExecutor(null);
     }
 
-    static RandomExecutor anyOrder(SplittableRandom lot) {
-        return new RandomExecutor(lot);
+    static RandomExecutor anyOrder(SplittableRandom random) {
+        return new RandomExecutor(random);
     }
 
     @Override
     public void execute(Runnable task) {
-        if (lot != null && lot.nextInt(4) == 0) {
+        if (random != null && random.nextInt(4) == 0) {
             task.run();
         } else {
             tasks.add(task);
@@ -39,7 +39,7 @@ final class RandomExecutor implements Executor {
     int run(int limit) {
         int ran = 0;
         while (ran < limit && !tasks.isEmpty()) {
-            tasks.remove(lot == null ? 0 : lot.nextInt(tasks.size())).run();
+            tasks.remove(random == null ? 0 : random.nextInt(tasks.size())).run();
             ran++;
         }
         return ran;

@@ -2,12 +2,12 @@ package io.serviceregistry.node.watch;
 
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.watch.WatchContent.Bookmark;
-import io.serviceregistry.node.watch.WatchContent.Changes;
-import io.serviceregistry.node.watch.WatchContent.Resync;
-import io.serviceregistry.node.watch.WatchContent.Snapshot;
-import io.serviceregistry.node.watch.WatchContent.Synced;
-import io.serviceregistry.node.watch.WatchStart.Resume;
+import io.serviceregistry.node.watch.WatchMessage.Bookmark;
+import io.serviceregistry.node.watch.WatchMessage.Changes;
+import io.serviceregistry.node.watch.WatchMessage.Resync;
+import io.serviceregistry.node.watch.WatchMessage.Snapshot;
+import io.serviceregistry.node.watch.WatchMessage.Synced;
+import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -15,16 +15,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Bugs that can be injected around a watch hub, to show that {@link CheckedReader} detects them. Each lists guarantees from
+ * Bugs that can be injected around a watch hub, to show that {@link VerifyingWatcher} detects them. Each lists guarantees from
  * docs/concepts/guarantees.md, one of which must then be violated.
  */
 enum WatchBug {
     NONE("none"),
     DROPS_WHEN_FULL("a full queue drops what comes next", "Reliable", "Bookmarkable") {
         @Override
-        WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
-            return new AlteredOutlet(reader) {
-                private final Queue<WatchContent> queue = new ArrayDeque<>();
+        WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
+            return new ForwardingSink(reader) {
+                private final Queue<WatchMessage> queue = new ArrayDeque<>();
 
                 @Override
                 public boolean isReady() {
@@ -35,11 +35,11 @@ enum WatchBug {
                 }
 
                 @Override
-                public void send(WatchContent content) {
+                public void send(WatchMessage message) {
                     if (queue.isEmpty() && reader.isReady()) {
-                        reader.send(content);
-                    } else if (queue.size() < 3 || !(content instanceof Changes)) {
-                        queue.add(content);
+                        reader.send(message);
+                    } else if (queue.size() < 3 || !(message instanceof Changes)) {
+                        queue.add(message);
                     }
                 }
             };
@@ -47,47 +47,47 @@ enum WatchBug {
     },
     BOOKMARK_BEFORE_ITS_EVENTS("a bookmark overtakes its events", "Bookmarkable", "Resumable") {
         @Override
-        void ticked(Subscription subscription, WatchedHistory history) {
+        void onTick(WatchSubscription subscription, ReferenceHistory history) {
             // a revision that the hub may not have received yet
             subscription.bookmark(history.newest().image().revision());
         }
     },
     RESUME_REPLAYS_ONE("a resumed stream tells the last revision again", "Ordered") {
         @Override
-        Resume resumed(Resume from, WatchedHistory history) {
+        Resume alterResume(Resume from, ReferenceHistory history) {
             return new Resume(Math.max(0, from.revision() - 1), from.sameCluster());
         }
     },
     RESUME_LEAVES_ONE_OUT("a resumed stream leaves a revision out", "Resumable") {
         @Override
-        Resume resumed(Resume from, WatchedHistory history) {
+        Resume alterResume(Resume from, ReferenceHistory history) {
             long newest = history.newest().image().revision();
             return new Resume(Math.min(newest, from.revision() + 1), from.sameCluster());
         }
     },
-    GAP_IS_NOT_SAID("what is not kept any more is skipped without a word", "Reliable", "Bookmarkable", "Resumable") {
+    GAP_NOT_REPORTED("what is not kept any more is skipped without a word", "Reliable", "Bookmarkable", "Resumable") {
         @Override
-        WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
-            return new AlteredOutlet(reader) {
+        WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
+            return new ForwardingSink(reader) {
                 private boolean silent;
 
                 @Override
-                public void send(WatchContent content) {
-                    if (content instanceof Resync) {
+                public void send(WatchMessage message) {
+                    if (message instanceof Resync) {
                         silent = true;
-                    } else if (silent && content instanceof Synced synced) {
+                    } else if (silent && message instanceof Synced synced) {
                         silent = false;
                         super.send(new Bookmark(synced.view().image().revision()));
-                    } else if (!silent || !(content instanceof Snapshot)) {
-                        super.send(content);
+                    } else if (!silent || !(message instanceof Snapshot)) {
+                        super.send(message);
                     }
                 }
             };
         }
     },
-    REMOVAL_NOT_KEPT("the history keeps no removals", "Atomic", "Reliable", "Unique", "Bookmarkable") {
+    REMOVAL_NOT_RETAINED("the history keeps no removals", "Atomic", "Reliable", "Unique", "Bookmarkable") {
         @Override
-        ChangeSet heard(ChangeSet changes) {
+        ChangeSet alterChanges(ChangeSet changes) {
             return new ChangeSet(
                     changes.revision(),
                     changes.timeMillis(),
@@ -98,61 +98,61 @@ enum WatchBug {
     },
     REVISION_SPLIT("a revision is told as two steps", "Atomic") {
         @Override
-        WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
-            return new AlteredOutlet(reader) {
+        WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
+            return new ForwardingSink(reader) {
                 @Override
-                public void send(WatchContent content) {
+                public void send(WatchMessage message) {
                     super.send(
-                            content instanceof Changes changes && changes.continues()
+                            message instanceof Changes changes && changes.continues()
                                     ? new Changes(
                                             changes.fromRevision(),
                                             changes.toRevision(),
                                             changes.coalesced(),
                                             false,
                                             changes.events())
-                                    : content);
+                                    : message);
                 }
             };
         }
     },
-    LEFT_NOT_TOLD("what ceases to match is not told", "Filtered", "Atomic") {
+    LEFT_EVENT_DROPPED("what ceases to match is not told", "Filtered", "Atomic") {
         @Override
-        WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
-            return withoutEvents(reader, event -> event.kind() == WatchEvent.Kind.LEFT && isThere(event.reason()));
+        WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
+            return withoutEvents(reader, event -> event.kind() == WatchEvent.Kind.LEFT && stillExists(event.reason()));
         }
     },
     COALESCED_LACKS_ONE("a coalesced step leaves its last event out", "Atomic") {
         @Override
-        WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
-            return new AlteredOutlet(reader) {
+        WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
+            return new ForwardingSink(reader) {
                 @Override
-                public void send(WatchContent content) {
+                public void send(WatchMessage message) {
                     super.send(
-                            content instanceof Changes changes && changes.coalesced()
+                            message instanceof Changes changes && changes.coalesced()
                                     ? with(
                                             changes,
                                             changes.events()
                                                     .subList(0, changes.events().size() - 1))
-                                    : content);
+                                    : message);
                 }
             };
         }
     },
-    SNAPSHOT_SAYS_LATER("a snapshot says that it is of a later revision", "InitialState") {
+    SNAPSHOT_REVISION_TOO_NEW("a snapshot says that it is of a later revision", "InitialState") {
         @Override
-        WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
-            return new AlteredOutlet(reader) {
+        WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
+            return new ForwardingSink(reader) {
                 @Override
-                public void send(WatchContent content) {
-                    super.send(content instanceof Synced ? new Synced(history.newest()) : content);
+                public void send(WatchMessage message) {
+                    super.send(message instanceof Synced ? new Synced(history.newest()) : message);
                 }
             };
         }
     },
-    CUT_SAYS_LATER("a reader that is cut is told to resume too late", "Resumable") {
+    RESUME_REVISION_TOO_NEW("a reader that is cut is told to resume too late", "Resumable") {
         @Override
-        WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
-            return new AlteredOutlet(reader) {
+        WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
+            return new ForwardingSink(reader) {
                 @Override
                 public void end(RuntimeException cause) {
                     super.end(
@@ -164,10 +164,10 @@ enum WatchBug {
             };
         }
     },
-    READER_FORGOTTEN("a reader that took ten contents is never ready again", "Converges") {
+    WATCHER_NEVER_READY_AGAIN("a reader that took ten contents is never ready again", "Converges") {
         @Override
-        WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
-            return new AlteredOutlet(reader) {
+        WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
+            return new ForwardingSink(reader) {
                 private int sent;
 
                 @Override
@@ -176,52 +176,52 @@ enum WatchBug {
                 }
 
                 @Override
-                public void send(WatchContent content) {
+                public void send(WatchMessage message) {
                     sent++;
-                    super.send(content);
+                    super.send(message);
                 }
             };
         }
     };
 
-    private final String what;
-    private final Set<String> breaks;
+    private final String description;
+    private final Set<String> violates;
 
-    WatchBug(String what, String... breaks) {
-        this.what = what;
-        this.breaks = Set.of(breaks);
+    WatchBug(String description, String... violates) {
+        this.description = description;
+        this.violates = Set.of(violates);
     }
 
     /** Returns a description of the bug. */
-    String what() {
-        return what;
+    String description() {
+        return description;
     }
 
     /** Returns the guarantees of which the bug must violate at least one. */
-    Set<String> breaks() {
-        return breaks;
+    Set<String> violates() {
+        return violates;
     }
 
     /** Returns the sink that a subscription sends to, which may wrap the watcher to inject the bug. */
-    WatchOutlet outlet(WatchOutlet reader, WatchedHistory history) {
+    WatchSink wrapSink(WatchSink reader, ReferenceHistory history) {
         return reader;
     }
 
     /** Returns the change set that the hub receives in place of the real one. */
-    ChangeSet heard(ChangeSet changes) {
+    ChangeSet alterChanges(ChangeSet changes) {
         return changes;
     }
 
     /** Returns the position from which a watch resumes, in place of the real one. */
-    Resume resumed(Resume from, WatchedHistory history) {
+    Resume alterResume(Resume from, ReferenceHistory history) {
         return from;
     }
 
     /** Called for each subscription on every tick of the hub. */
-    void ticked(Subscription subscription, WatchedHistory history) {}
+    void onTick(WatchSubscription subscription, ReferenceHistory history) {}
 
     /** Returns true if an instance still exists after a change with this reason. */
-    private static boolean isThere(ChangeReason reason) {
+    private static boolean stillExists(ChangeReason reason) {
         return reason != ChangeReason.EXPIRED && reason != ChangeReason.DEREGISTERED;
     }
 
@@ -230,27 +230,27 @@ enum WatchBug {
                 changes.fromRevision(), changes.toRevision(), changes.coalesced(), changes.continues(), events);
     }
 
-    private static WatchOutlet withoutEvents(WatchOutlet reader, Predicate<WatchEvent> lost) {
-        return new AlteredOutlet(reader) {
+    private static WatchSink withoutEvents(WatchSink reader, Predicate<WatchEvent> lost) {
+        return new ForwardingSink(reader) {
             @Override
-            public void send(WatchContent content) {
+            public void send(WatchMessage message) {
                 super.send(
-                        content instanceof Changes changes
+                        message instanceof Changes changes
                                 ? with(
                                         changes,
                                         changes.events().stream()
                                                 .filter(lost.negate())
                                                 .toList())
-                                : content);
+                                : message);
             }
         };
     }
 
     /** A sink that forwards all calls to the watcher. Subclasses override methods to inject a bug. */
-    private static class AlteredOutlet implements WatchOutlet {
-        private final WatchOutlet real;
+    private static class ForwardingSink implements WatchSink {
+        private final WatchSink real;
 
-        AlteredOutlet(WatchOutlet real) {
+        ForwardingSink(WatchSink real) {
             this.real = real;
         }
 
@@ -260,8 +260,8 @@ enum WatchBug {
         }
 
         @Override
-        public void send(WatchContent content) {
-            real.send(content);
+        public void send(WatchMessage message) {
+            real.send(message);
         }
 
         @Override

@@ -7,17 +7,17 @@ import static org.awaitility.Awaitility.await;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
-import io.serviceregistry.node.testkit.LoggedRegistry;
-import io.serviceregistry.node.watch.WatchContent.Bookmark;
-import io.serviceregistry.node.watch.WatchContent.Changes;
-import io.serviceregistry.node.watch.WatchContent.Resync.Reason;
-import io.serviceregistry.node.watch.WatchContent.Snapshot;
-import io.serviceregistry.node.watch.WatchContent.Synced;
+import io.serviceregistry.node.testkit.StateMachineDriver;
+import io.serviceregistry.node.watch.WatchMessage.Bookmark;
+import io.serviceregistry.node.watch.WatchMessage.Changes;
+import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
+import io.serviceregistry.node.watch.WatchMessage.Snapshot;
+import io.serviceregistry.node.watch.WatchMessage.Synced;
 import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,25 +38,25 @@ class WatchHubTest {
             new WatchFilter("default", new TreeSet<>(List.of("payments")), all -> true);
 
     /** Two instances of 4 KB fill a watch message, and the one small instance may precede them. */
-    private static final int LARGE_IN_A_PART = 3;
+    private static final int MAX_INSTANCES_PER_MESSAGE = 3;
 
-    private final LoggedRegistry registry = LoggedRegistry.started();
+    private final StateMachineDriver registry = StateMachineDriver.started();
     private WatchHub hub = new WatchHub(new WatchLimits(100, 1 << 20, 10), this::view, Runnable::run, Runnable::run);
-    private final Outlet outlet = new Outlet();
+    private final RecordingSink sink = new RecordingSink();
 
     @BeforeEach
-    void aServiceOfOne() {
+    void registerOneInstance() {
         registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         registry.apply(Fixtures.register("payments/i-1"));
-        hub.restored(view());
+        hub.onRestore(view());
     }
 
     @Test
-    void aQuietWatchIsToldEveryFiveSecondsHowFarItIs() {
+    void sendsAnIdleWatchABookmarkEveryFiveSeconds() {
         watch();
-        assertThat(outlet.sent).hasExactlyElementsOfTypes(Snapshot.class, Synced.class);
-        tick(4 * Subscriptions.TURNS);
-        assertThat(outlet.sent.subList(2, outlet.sent.size()))
+        assertThat(sink.sent).hasExactlyElementsOfTypes(Snapshot.class, Synced.class);
+        tick(4 * SubscriptionIndex.BOOKMARK_GROUPS);
+        assertThat(sink.sent.subList(2, sink.sent.size()))
                 .hasSize(4)
                 .containsOnly(new Bookmark(view().image().revision()));
     }
@@ -65,29 +65,29 @@ class WatchHubTest {
     void aSmallChangeNeedsNoHandOffButNeverOvertakesAQueuedTask() {
         Queue<Runnable> tasks = new ArrayDeque<>();
         hub = new WatchHub(new WatchLimits(100, 1 << 20, 10), this::view, tasks::add, Runnable::run);
-        hub.restored(view());
+        hub.onRestore(view());
         watch();
         change(Fixtures.register("payments/i-2"));
         assertThat(tasks).hasSize(3);
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
-        int sent = outlet.sent.size();
+        int sent = sink.sent.size();
 
         change(Fixtures.register("payments/i-3"));
 
         assertThat(tasks).isEmpty();
-        assertThat(outlet.sent).hasSize(sent + 1);
+        assertThat(sink.sent).hasSize(sent + 1);
     }
 
     @Test
-    void aReaderThatTakesNothingForAMinuteIsGivenUp() {
-        outlet.ready = false;
+    void closesAWatchThatIsNotReadForAMinute() {
+        sink.ready = false;
         watch();
-        tick(Subscription.STALLED_TICKS - 1);
-        assertThat(outlet.end).isNull();
+        tick(WatchSubscription.STALLED_TICKS - 1);
+        assertThat(sink.end).isNull();
         tick(1);
-        assertThat(outlet.end)
+        assertThat(sink.end)
                 .isInstanceOfSatisfying(
                         WatchTooSlowException.class,
                         tooSlow -> assertThat(tooSlow.resumeRevision())
@@ -97,84 +97,84 @@ class WatchHubTest {
     }
 
     @Test
-    void aReaderForWhomNothingWaitsIsNot() {
+    void doesNotCloseAnUnreadWatchWithNothingPending() {
         watch();
-        outlet.ready = false;
-        tick(2 * Subscription.STALLED_TICKS);
-        assertThat(outlet.end).isNull();
-        outlet.ready = true;
-        tick(Subscriptions.TURNS);
-        assertThat(outlet.sent.get(outlet.sent.size() - 1)).isInstanceOf(Bookmark.class);
+        sink.ready = false;
+        tick(2 * WatchSubscription.STALLED_TICKS);
+        assertThat(sink.end).isNull();
+        sink.ready = true;
+        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        assertThat(sink.sent.get(sink.sent.size() - 1)).isInstanceOf(Bookmark.class);
     }
 
     @Test
-    void aWatchThatWasGivenUpHoldsOnToNoStateThoughItsCallLivesOn() {
-        outlet.ready = false;
+    void aClosedWatchRetainsNoStateWhileItsCallStaysOpen() {
+        sink.ready = false;
         CatalogView old = view();
         WeakReference<CatalogView> state = new WeakReference<>(old);
-        Subscription ofTheCall =
-                hub.watch(new WatchStart(old, Optional.empty(), newest -> Optional.empty()), PAYMENTS, outlet);
+        WatchSubscription subscription =
+                hub.watch(new WatchStartPoint(old, Optional.empty(), newest -> Optional.empty()), PAYMENTS, sink);
         old = null;
 
-        tick(Subscription.STALLED_TICKS);
+        tick(WatchSubscription.STALLED_TICKS);
 
         await().untilAsserted(() -> {
             System.gc();
             assertThat(state.get()).isNull();
         });
-        ofTheCall.cancel(); // keeps the subscription reachable until here, as its call would
+        subscription.cancel(); // keeps the subscription reachable until here, as its call would
     }
 
     @Test
-    void howFarTheSlowestReaderIsBehindIsKnownByTheNextTick() {
+    void reportsTheMaximumLagByTheNextTick() {
         watch();
-        outlet.ready = false;
+        sink.ready = false;
         change("payments/i-2");
         change("orders/i-1"); // does not match the watch, but still counts toward its lag
         tick(1);
-        assertThat(hub.worstLag()).isEqualTo(2);
-        outlet.ready = true;
-        tick(Subscriptions.TURNS);
-        assertThat(hub.worstLag()).isZero();
+        assertThat(hub.maxLag()).isEqualTo(2);
+        sink.ready = true;
+        tick(SubscriptionIndex.BOOKMARK_GROUPS);
+        assertThat(hub.maxLag()).isZero();
     }
 
     @Test
-    void whatWatchesComeToIsCounted() {
+    void countsMessagesResyncsAndSlowWatchers() {
         watch();
         assertThat(hub.counts().sent()).as("snapshot and end of it").isEqualTo(2);
         registry.apply(Fixtures.register("payments/i-2"));
-        hub.restored(view());
+        hub.onRestore(view());
         assertThat(hub.counts().resyncs(Reason.STATE_REPLACED)).isEqualTo(1);
         assertThat(hub.counts().sent()).isEqualTo(5);
-        outlet.ready = false;
+        sink.ready = false;
         change("payments/i-3");
-        tick(Subscription.STALLED_TICKS);
-        assertThat(hub.counts().cut()).isEqualTo(1);
+        tick(WatchSubscription.STALLED_TICKS);
+        assertThat(hub.counts().dropped()).isEqualTo(1);
     }
 
     @Test
-    void aSnapshotComesInSmallParts() {
+    void splitsASnapshotIntoSmallMessages() {
         registerLarge(30);
         watch();
 
         assertThat(sent(Snapshot.class))
-                .allSatisfy(part -> assertThat(part.instances()).hasSizeLessThanOrEqualTo(LARGE_IN_A_PART))
+                .allSatisfy(part -> assertThat(part.instances()).hasSizeLessThanOrEqualTo(MAX_INSTANCES_PER_MESSAGE))
                 .flatMap(Snapshot::instances)
                 .hasSize(31);
     }
 
     @Test
-    void whatOneCommandChangedComesInSmallPartsThatBelongTogether() {
+    void splitsALargeRevisionIntoContinuedMessages() {
         registerLarge(30);
         watch();
         long before = view().image().revision();
 
-        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), Status.DRAINING));
+        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), DeclaredStatus.DRAINING));
 
         List<Changes> parts = sent(Changes.class);
         assertThat(parts)
                 .allSatisfy(part -> {
-                    assertThat(part.events()).hasSizeLessThanOrEqualTo(LARGE_IN_A_PART);
+                    assertThat(part.events()).hasSizeLessThanOrEqualTo(MAX_INSTANCES_PER_MESSAGE);
                     assertThat(part.fromRevision()).isEqualTo(before);
                     assertThat(part.toRevision()).isEqualTo(before + 1);
                 })
@@ -184,49 +184,51 @@ class WatchHubTest {
     }
 
     @Test
-    void theEventsOfALargeRevisionAreNotMadeForAReaderWhoStopsWithinIt() {
-        StepLimits twoAtOnce = new StepLimits(1_000, 2, 1 << 20);
+    void createsTheEventsOfALargeRevisionLazily() {
+        WatchBatchLimits twoAtOnce = new WatchBatchLimits(1_000, 2, 1 << 20);
         hub = new WatchHub(new WatchLimits(100, 1 << 20, 10, twoAtOnce), this::view, Runnable::run, Runnable::run);
-        hub.restored(view());
+        hub.onRestore(view());
         int instances = 30;
         for (int i = 0; i < instances; i++) {
             change("payments/many-" + i);
         }
-        AtomicInteger looks = new AtomicInteger();
-        WatchFilter counting = new WatchFilter("default", PAYMENTS.services(), all -> looks.incrementAndGet() > 0);
-        var unused = hub.watch(new WatchStart(view(), Optional.empty(), newest -> Optional.empty()), counting, outlet);
-        outlet.takes = outlet.sent.size() + 1;
-        looks.set(0);
+        AtomicInteger evaluations = new AtomicInteger();
+        WatchFilter counting =
+                new WatchFilter("default", PAYMENTS.services(), all -> evaluations.incrementAndGet() > 0);
+        var unused =
+                hub.watch(new WatchStartPoint(view(), Optional.empty(), newest -> Optional.empty()), counting, sink);
+        sink.capacity = sink.sent.size() + 1;
+        evaluations.set(0);
 
-        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), Status.DRAINING));
+        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), DeclaredStatus.DRAINING));
 
         assertThat(sent(Changes.class)).hasSize(1);
-        assertThat(looks).as("instances looked at, before and after").hasValueLessThan(10);
-        outlet.takes = Integer.MAX_VALUE;
-        tick(Subscriptions.TURNS);
+        assertThat(evaluations).as("instances looked at, before and after").hasValueLessThan(10);
+        sink.capacity = Integer.MAX_VALUE;
+        tick(SubscriptionIndex.BOOKMARK_GROUPS);
         assertThat(sent(Changes.class)).flatMap(Changes::events).hasSize(instances + 1);
     }
 
     /** The hub runs on the test thread, so an exception that would kill a thread of a node fails this test. */
     @Test
-    void anOutletThatFailsAtAnyStepEndsItsOwnWatchAlone() {
-        for (int step = 1; step <= FailingOutlet.STEPS; step++) {
-            FailingOutlet failing = new FailingOutlet(step);
-            var unused =
-                    hub.watch(new WatchStart(view(), Optional.empty(), newest -> Optional.empty()), PAYMENTS, failing);
+    void aFailingSinkClosesOnlyItsOwnWatch() {
+        for (int step = 1; step <= FailingSink.STEPS; step++) {
+            FailingSink failing = new FailingSink(step);
+            var unused = hub.watch(
+                    new WatchStartPoint(view(), Optional.empty(), newest -> Optional.empty()), PAYMENTS, failing);
             watch();
             change("payments/i-" + (step + 1));
-            hub.endAll(new IllegalStateException("the node stops"));
+            hub.closeAll(new IllegalStateException("the node stops"));
             assertThat(failing.calls).as("calls of the outlet").isGreaterThanOrEqualTo(step);
             assertThat(hub.open())
                     .as("watches after a failure of step %s", step)
                     .isZero();
-            assertThat(outlet.sent)
+            assertThat(sink.sent)
                     .as("what the other reader is told")
                     .hasExactlyElementsOfTypes(Snapshot.class, Synced.class, Changes.class);
-            assertThat(outlet.end).isNotNull();
-            outlet.sent.clear();
-            hub.goOn();
+            assertThat(sink.end).isNotNull();
+            sink.sent.clear();
+            hub.reopen();
         }
     }
 
@@ -239,7 +241,7 @@ class WatchHubTest {
     }
 
     private <T> List<T> sent(Class<T> kind) {
-        return outlet.sent.stream().filter(kind::isInstance).map(kind::cast).toList();
+        return sink.sent.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
     private void change(String key) {
@@ -248,13 +250,15 @@ class WatchHubTest {
 
     private void change(Command command) {
         List<LoggedCommand> commands = List.of(LoggedCommand.internal(command));
-        hub.changed(List.of(Objects.requireNonNull(registry.apply(registry.nextHeader(registry.timeMillis()), commands)
-                .get(0)
-                .changes())));
+        hub.onChanges(
+                List.of(Objects.requireNonNull(registry.apply(registry.nextHeader(registry.timeMillis()), commands)
+                        .get(0)
+                        .changes())));
     }
 
     private void watch() {
-        var unused = hub.watch(new WatchStart(view(), Optional.empty(), newest -> Optional.empty()), PAYMENTS, outlet);
+        var unused =
+                hub.watch(new WatchStartPoint(view(), Optional.empty(), newest -> Optional.empty()), PAYMENTS, sink);
     }
 
     private void tick(int times) {
@@ -269,10 +273,12 @@ class WatchHubTest {
 
     @Test
     void atTheLimitCallersDisplaceTheOneWithTheMostWatchesUntilSharesAreEqual() {
-        List<Outlet> greedy = Stream.generate(() -> watchAs("greedy")).limit(10).toList();
+        List<RecordingSink> greedy =
+                Stream.generate(() -> watchAs("greedy")).limit(10).toList();
         assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("greedy"));
 
-        List<Outlet> late = Stream.generate(() -> watchAs("late")).limit(5).toList();
+        List<RecordingSink> late =
+                Stream.generate(() -> watchAs("late")).limit(5).toList();
 
         assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("late"));
         assertThatExceptionOfType(TooManyWatchesException.class).isThrownBy(() -> watchAs("greedy"));
@@ -283,10 +289,10 @@ class WatchHubTest {
         assertThat(hub.open()).isEqualTo(10);
     }
 
-    private Outlet watchAs(String caller) {
-        WatchPermit permit = new WatchPermit() {
+    private RecordingSink watchAs(String caller) {
+        WatchAuthorizer permit = new WatchAuthorizer() {
             @Override
-            public Optional<RuntimeException> findEnd(CatalogView newest) {
+            public Optional<RuntimeException> findDenial(CatalogView newest) {
                 return Optional.empty();
             }
 
@@ -295,25 +301,25 @@ class WatchHubTest {
                 return caller;
             }
         };
-        Outlet reader = new Outlet();
-        var unused = hub.watch(new WatchStart(view(), Optional.empty(), permit), PAYMENTS, reader);
+        RecordingSink reader = new RecordingSink();
+        var unused = hub.watch(new WatchStartPoint(view(), Optional.empty(), permit), PAYMENTS, reader);
         return reader;
     }
 
     /** A sink that records messages, and is ready until it is paused or has received a set number of them. */
-    private static final class Outlet implements WatchOutlet {
-        private final List<WatchContent> sent = new ArrayList<>();
+    private static final class RecordingSink implements WatchSink {
+        private final List<WatchMessage> sent = new ArrayList<>();
         private boolean ready = true;
-        private int takes = Integer.MAX_VALUE;
+        private int capacity = Integer.MAX_VALUE;
         private @Nullable RuntimeException end;
 
         @Override
         public boolean isReady() {
-            return ready && sent.size() < takes;
+            return ready && sent.size() < capacity;
         }
 
         @Override
-        public void send(WatchContent content) {
+        public void send(WatchMessage content) {
             sent.add(content);
         }
 
@@ -324,14 +330,14 @@ class WatchHubTest {
     }
 
     /** A sink that throws from a given call onward, like that of a protocol server with an unexpected transport error. */
-    private static final class FailingOutlet implements WatchOutlet {
+    private static final class FailingSink implements WatchSink {
         /** Number of sink calls for a watch with a snapshot and one change: the readiness checks, three messages and the close. */
         static final int STEPS = 10;
 
         private final int failsAt;
         private int calls;
 
-        FailingOutlet(int failsAt) {
+        FailingSink(int failsAt) {
             this.failsAt = failsAt;
         }
 
@@ -349,7 +355,7 @@ class WatchHubTest {
         }
 
         @Override
-        public void send(WatchContent content) {
+        public void send(WatchMessage content) {
             call();
         }
 

@@ -2,21 +2,22 @@ package io.serviceregistry.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.testkit.Seeds;
+import io.serviceregistry.node.testkit.SeededProperty;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
  * Simulates watches over random logs, with fast and stalled watchers that connect, disconnect, resume and fall behind, while the hub's
- * tasks run in random order. {@link CheckedReader} verifies every message.
+ * tasks run in random order. {@link VerifyingWatcher} verifies every message.
  */
 class WatchSimulation {
 
     @Test
-    void everyWatchTellsWhatHappened() {
-        List<WatchRun.Reached> runs = new ArrayList<>();
-        Seeds.check(WatchSimulation.class, 300, seed -> runs.add(new WatchRun(seed, WatchBug.NONE).run()));
+    void everyWatchDeliversTheTrueHistory() {
+        List<WatchScenario.Coverage> runs = new ArrayList<>();
+        SeededProperty.check(
+                WatchSimulation.class, 300, seed -> runs.add(new WatchScenario(seed, WatchBug.NONE).run()));
         if (System.getProperty("seed") == null) {
             // Check that the seeds actually reached the interesting cases.
             assertThat(runs).as("some were behind").anyMatch(run -> run.coalesced() > 0);
@@ -27,9 +28,10 @@ class WatchSimulation {
     }
 
     @Test
-    void tellsTheSameStoryOfASeedTwice() {
+    void isDeterministicForASeed() {
         for (long seed = 1; seed <= 20; seed++) {
-            assertThat(new WatchRun(seed, WatchBug.NONE).run()).isEqualTo(new WatchRun(seed, WatchBug.NONE).run());
+            assertThat(new WatchScenario(seed, WatchBug.NONE).run())
+                    .isEqualTo(new WatchScenario(seed, WatchBug.NONE).run());
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.serviceregistry.cli.agent.check;
 
-import io.serviceregistry.checks.Finding;
-import io.serviceregistry.checks.Health;
-import io.serviceregistry.checks.Prober;
+import io.serviceregistry.checks.HealthProber;
+import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
@@ -15,47 +15,47 @@ import java.util.concurrent.CompletableFuture;
  * An alias check: mirrors the health of another instance, or of the healthiest instance of a service. It reads a cached view, so a registry
  * outage does not change the result.
  */
-final class AliasProber implements Prober {
+final class AliasProber implements HealthProber {
     private final ServiceView view;
-    private final InstanceKey other;
+    private final InstanceKey aliased;
     private boolean first = true;
 
-    AliasProber(ServiceView view, InstanceKey other) {
+    AliasProber(ServiceView view, InstanceKey aliased) {
         this.view = view;
-        this.other = other;
+        this.aliased = aliased;
     }
 
     /** Only the first probe waits for the view to sync, because waiting probes would accumulate during an outage. */
     @Override
-    public CompletableFuture<Finding> probe() {
+    public CompletableFuture<ProbeResult> probe() {
         boolean waits = first;
         first = false;
         return waits
-                ? view.synced().handle((snapshot, refusal) -> finding())
-                : CompletableFuture.completedFuture(finding());
+                ? view.synced().handle((snapshot, refusal) -> currentResult())
+                : CompletableFuture.completedFuture(currentResult());
     }
 
-    private Finding finding() {
-        boolean any = other.instanceId().isEmpty();
-        String name = any ? other.namespace() + '/' + other.service() : other.toString();
+    private ProbeResult currentResult() {
+        boolean any = aliased.instanceId().isEmpty();
+        String name = any ? aliased.namespace() + '/' + aliased.service() : aliased.toString();
         ServiceSnapshot known = view.current();
         if (view.state().refusal().isPresent()) {
-            return Finding.critical("the agent may not discover " + name);
+            return ProbeResult.critical("the agent may not discover " + name);
         }
         if (known.source() == ServiceSnapshot.Source.NONE) {
-            return Finding.critical("no data received for " + name + " yet");
+            return ProbeResult.critical("no data received for " + name + " yet");
         }
         return known.all().stream()
-                .filter(instance -> any || instance.spec().key().equals(other))
+                .filter(instance -> any || instance.spec().key().equals(aliased))
                 .min(Comparator.comparing(AliasProber::healthOf))
-                .map(best -> new Finding(healthOf(best), name + " is " + best.status()))
-                .orElseGet(() -> Finding.critical(name + " is not registered"));
+                .map(best -> new ProbeResult(healthOf(best), name + " is " + best.status()))
+                .orElseGet(() -> ProbeResult.critical(name + " is not registered"));
     }
 
-    private static Health healthOf(Instance instance) {
+    private static ProbeStatus healthOf(Instance instance) {
         if (!instance.healthy()) {
-            return Health.CRITICAL;
+            return ProbeStatus.CRITICAL;
         }
-        return instance.status() == EffectiveStatus.WARN ? Health.WARNING : Health.PASSING;
+        return instance.status() == EffectiveStatus.WARN ? ProbeStatus.WARNING : ProbeStatus.PASSING;
     }
 }

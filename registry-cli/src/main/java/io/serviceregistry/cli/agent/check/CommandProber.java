@@ -2,10 +2,10 @@ package io.serviceregistry.cli.agent.check;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.serviceregistry.checks.Finding;
-import io.serviceregistry.checks.PendingFinding;
-import io.serviceregistry.checks.Prober;
-import io.serviceregistry.cli.agent.definition.Question;
+import io.serviceregistry.checks.HealthProber;
+import io.serviceregistry.checks.ProbeFuture;
+import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.cli.agent.definition.CheckKind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,12 +21,12 @@ import java.util.regex.Pattern;
  * <p>The command's process group is killed when the command exits, the probe is cancelled, or the agent exits, even by SIGKILL. A daemon
  * that has left both the group and its parent cannot be killed, but does not block the probe.
  */
-final class CommandProber implements Prober {
+final class CommandProber implements HealthProber {
     /**
      * Runs the command in its own process group. Java cannot create one, but bash, which registryctl already requires, does so for each job
      * under {@code set -m}. A guard process kills the group at EOF on standard input, which only this JVM holds open.
      */
-    private static final String IN_A_GROUP = """
+    private static final String WRAPPER_SCRIPT = """
         set -m
         (exec -- "$@") </dev/null 2>&1 &
         job=$!
@@ -41,29 +41,29 @@ final class CommandProber implements Prober {
         """;
 
     /** The prefix of bash's error if a command cannot be started. Removed because its line number refers to the wrapper script. */
-    private static final Pattern OF_THE_WRAPPER = Pattern.compile("(?m)^registry-check: (\\S+ \\d+: )?(exec: )?");
+    private static final Pattern WRAPPER_ERROR_PREFIX = Pattern.compile("(?m)^registry-check: (\\S+ \\d+: )?(exec: )?");
 
-    private static final int MAX_KEPT_BYTES = 4 * Finding.MAX_OUTPUT;
+    private static final int MAX_OUTPUT_BYTES = 4 * ProbeResult.MAX_OUTPUT;
     private static final int PIPE_BYTES = 64 << 10;
     private static final long MAX_PAUSE_MILLIS = 50;
     /** Matches the error numbers of EAGAIN, ENOMEM, ENFILE and EMFILE, which Java exposes only in the exception message. */
-    private static final Pattern NO_ROOM = Pattern.compile("error(=|: )(11|12|23|24)\\b");
+    private static final Pattern RESOURCE_EXHAUSTED = Pattern.compile("error(=|: )(11|12|23|24)\\b");
 
-    private final Question.Command command;
+    private final CheckKind.Command command;
     private final Executor threads;
     private final Consumer<String> log;
     private volatile boolean skipping;
 
     /** Creates a prober. Each running probe occupies one thread of {@code threads}. */
-    CommandProber(Question.Command command, Executor threads, Consumer<String> log) {
+    CommandProber(CheckKind.Command command, Executor threads, Consumer<String> log) {
         this.command = command;
         this.threads = threads;
         this.log = log;
     }
 
     @Override
-    public PendingFinding probe() {
-        PendingFinding probe = new PendingFinding();
+    public ProbeFuture probe() {
+        ProbeFuture probe = new ProbeFuture();
         try {
             threads.execute(() -> attempt(probe));
         } catch (RejectedExecutionException | OutOfMemoryError e) { // OOM: the OS cannot create a thread
@@ -72,16 +72,16 @@ final class CommandProber implements Prober {
         return probe;
     }
 
-    private void attempt(PendingFinding probe) {
+    private void attempt(ProbeFuture probe) {
         try {
             run(probe);
             skipping = false;
         } catch (IOException e) {
             String why = String.valueOf(e.getMessage());
-            if (NO_ROOM.matcher(why).find()) {
+            if (RESOURCE_EXHAUSTED.matcher(why).find()) {
                 skip(probe, e);
             } else {
-                probe.complete(Finding.critical(why));
+                probe.complete(ProbeResult.critical(why));
             }
         } catch (OutOfMemoryError e) { // the JDK needs a thread to wait for each process
             skip(probe, e);
@@ -91,30 +91,30 @@ final class CommandProber implements Prober {
     }
 
     /** Skips a probe if the agent lacks resources. One command that forks too much must not make every service critical. */
-    private void skip(PendingFinding probe, Throwable cause) {
+    private void skip(ProbeFuture probe, Throwable cause) {
         if (!skipping) {
             skipping = true;
-            log.accept("not enough resources to run " + command.words().get(0) + "; its check keeps its status: "
+            log.accept("not enough resources to run " + command.arguments().get(0) + "; its check keeps its status: "
                     + cause.getMessage());
         }
         probe.completeExceptionally(new RejectedExecutionException(cause));
     }
 
-    private void run(PendingFinding probe) throws IOException, InterruptedException {
+    private void run(ProbeFuture probe) throws IOException, InterruptedException {
         // Without --norc, bash reads .bashrc if it appears to be started by sshd.
-        ProcessBuilder builder = new ProcessBuilder("bash", "--norc", "-c", IN_A_GROUP, "registry-check")
+        ProcessBuilder builder = new ProcessBuilder("bash", "--norc", "-c", WRAPPER_SCRIPT, "registry-check")
                 .directory(command.folder().toFile())
                 .redirectError(ProcessBuilder.Redirect.DISCARD); // bash's job control messages
-        builder.command().addAll(command.words());
+        builder.command().addAll(command.arguments());
         builder.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_")); // hides the agent's token
         Process process = builder.start();
-        try (InputStream printed = process.getInputStream()) {
-            String output = beginningOf(printed, process, probe);
+        try (InputStream stdout = process.getInputStream()) {
+            String output = readOutput(stdout, process, probe);
             if (process.isAlive()) {
                 // Kill descendants too: they may be in another process group, as under timeout(1).
                 process.children().flatMap(ProcessHandle::descendants).toList().forEach(ProcessHandle::destroyForcibly);
             } else {
-                probe.complete(finding(process.exitValue(), output));
+                probe.complete(toResult(process.exitValue(), output));
             }
         } finally {
             process.getOutputStream().close();
@@ -122,28 +122,28 @@ final class CommandProber implements Prober {
     }
 
     /** Returns the start of a command's output, read until it exits or the probe completes. Polls, as a pipe read cannot be interrupted. */
-    private static String beginningOf(InputStream printed, Process process, PendingFinding probe)
+    private static String readOutput(InputStream stdout, Process process, ProbeFuture probe)
             throws IOException, InterruptedException {
-        ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        ByteArrayOutputStream captured = new ByteArrayOutputStream();
         byte[] buffer = new byte[PIPE_BYTES];
         long pauseMillis = 0;
-        boolean ended = false;
-        while (!ended && !probe.isDone()) {
-            ended = process.waitFor(pauseMillis, TimeUnit.MILLISECONDS);
-            int count = printed.readNBytes(buffer, 0, Math.min(printed.available(), buffer.length));
-            kept.write(buffer, 0, Math.min(count, MAX_KEPT_BYTES - kept.size()));
-            probe.note(kept.toString(UTF_8).strip());
+        boolean exited = false;
+        while (!exited && !probe.isDone()) {
+            exited = process.waitFor(pauseMillis, TimeUnit.MILLISECONDS);
+            int count = stdout.readNBytes(buffer, 0, Math.min(stdout.available(), buffer.length));
+            captured.write(buffer, 0, Math.min(count, MAX_OUTPUT_BYTES - captured.size()));
+            probe.setProgress(captured.toString(UTF_8).strip());
             pauseMillis = count > 0 ? 0 : Math.min(pauseMillis + 1, MAX_PAUSE_MILLIS);
         }
-        return OF_THE_WRAPPER.matcher(probe.soFar()).replaceAll("");
+        return WRAPPER_ERROR_PREFIX.matcher(probe.progressText()).replaceAll("");
     }
 
-    private static Finding finding(int exitCode, String output) {
-        String said = output.isEmpty() ? "exit code " + exitCode : output;
+    private static ProbeResult toResult(int exitCode, String output) {
+        String text = output.isEmpty() ? "exit code " + exitCode : output;
         return switch (exitCode) {
-            case 0 -> Finding.passing(said);
-            case 1 -> Finding.warning(said);
-            default -> Finding.critical(said);
+            case 0 -> ProbeResult.passing(text);
+            case 1 -> ProbeResult.warning(text);
+            default -> ProbeResult.critical(text);
         };
     }
 }

@@ -1,11 +1,11 @@
 package io.serviceregistry.cli.agent.check;
 
-import io.serviceregistry.checks.Finding;
-import io.serviceregistry.checks.Health;
-import io.serviceregistry.checks.Schedule;
+import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.checks.ProbeSchedule;
+import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.cli.agent.definition.CheckDefinition;
-import io.serviceregistry.cli.agent.definition.Definition;
-import io.serviceregistry.cli.agent.definition.Question;
+import io.serviceregistry.cli.agent.definition.CheckKind;
+import io.serviceregistry.cli.agent.definition.InstanceDefinition;
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
@@ -23,12 +23,12 @@ public final class InstanceChecks {
     /** The output of a health check that still has its initial status. */
     public static final String NO_RESULT = "no result yet";
 
-    private final Checker checker;
-    private Map<String, Started> checks = new LinkedHashMap<>();
+    private final AgentCheckRunner checker;
+    private Map<String, ActiveCheck> checks = new LinkedHashMap<>();
     private List<Endpoint> endpoints = List.of();
     private long incarnation;
 
-    public InstanceChecks(Checker checker) {
+    public InstanceChecks(AgentCheckRunner checker) {
         this.checker = checker;
     }
 
@@ -39,24 +39,24 @@ public final class InstanceChecks {
      *
      * @param inherited results saved by the previous agent process, used as the initial results of the checks with the same names
      */
-    public void define(Definition instance, List<Check> inherited, long nowNanos) {
+    public void define(InstanceDefinition instance, List<Check> inherited, long nowNanos) {
         boolean moved = !endpoints.equals(instance.spec().endpoints());
         boolean restarted = incarnation != 0 && incarnation != instance.incarnation();
-        Map<String, Started> next = new LinkedHashMap<>();
+        Map<String, ActiveCheck> next = new LinkedHashMap<>();
         for (CheckDefinition check : instance.checks()) {
-            Started former = restarted ? null : checks.get(check.name());
-            if (former != null && former.definition.equals(check)) {
+            ActiveCheck previous = restarted ? null : checks.get(check.name());
+            if (previous != null && previous.definition.equals(check)) {
                 checks.remove(check.name());
-                next.put(check.name(), former);
+                next.put(check.name(), previous);
             } else {
                 Optional<Check> saved = inherited.stream()
                         .filter(result -> result.name().equals(check.name())
                                 && !result.output().equals(NO_RESULT))
                         .findFirst();
-                Check first = former == null || moved
+                Check first = previous == null || moved
                         ? saved.orElse(new Check(check.name(), check.initial(), NO_RESULT))
-                        : former.result(nowNanos);
-                next.put(check.name(), new Started(check, first, restarted || saved.isPresent(), nowNanos));
+                        : previous.result(nowNanos);
+                next.put(check.name(), new ActiveCheck(check, first, restarted || saved.isPresent(), nowNanos));
             }
         }
         incarnation = instance.incarnation();
@@ -83,66 +83,66 @@ public final class InstanceChecks {
 
     /** Records the result that a service reports for a TTL check. Returns false if the instance has no TTL check of that name. */
     public boolean report(Check report, long nowNanos) {
-        Started check = checks.get(report.name());
-        if (check == null || !check.isReported()) {
+        ActiveCheck check = checks.get(report.name());
+        if (check == null || !check.isTtlCheck()) {
             return false;
         }
-        check.found(new Finding(Health.valueOf(report.status().name()), report.output()));
+        check.onResult(new ProbeResult(ProbeStatus.valueOf(report.status().name()), report.output()));
         check.sinceNanos = nowNanos;
         return true;
     }
 
     /** Stops all health checks of the instance. */
     public void stop() {
-        checks.values().forEach(check -> check.end.run());
+        checks.values().forEach(check -> check.stopAction.run());
     }
 
-    private final class Started {
+    private final class ActiveCheck {
         private final CheckDefinition definition;
         private final Check first;
         /** Whether the initial result {@link #first} is reported without waiting for a probe. */
-        private final boolean firstIsCertain;
+        private final boolean reportFirst;
 
-        private final Runnable end;
+        private final Runnable stopAction;
         private volatile @Nullable Check latest;
         /** The time when the check started or, for a TTL check, when the service last reported, in nanoseconds. */
         private long sinceNanos;
 
-        Started(CheckDefinition definition, Check first, boolean firstIsCertain, long nowNanos) {
+        ActiveCheck(CheckDefinition definition, Check first, boolean reportFirst, long nowNanos) {
             this.definition = definition;
             this.first = first;
-            this.firstIsCertain = firstIsCertain;
+            this.reportFirst = reportFirst;
             this.sinceNanos = nowNanos;
-            this.end = checker.start(definition, first.status(), this::found);
+            this.stopAction = checker.start(definition, first.status(), this::onResult);
         }
 
-        void found(Finding finding) {
+        void onResult(ProbeResult finding) {
             latest = new Check(
                     definition.name(), CheckStatus.valueOf(finding.health().name()), finding.output());
         }
 
-        boolean isReported() {
-            return definition.question() instanceof Question.Reported;
+        boolean isTtlCheck() {
+            return definition.kind() instanceof CheckKind.Ttl;
         }
 
         boolean awaitsFirstResult(long nowNanos) {
             return latest == null
-                    && !firstIsCertain
+                    && !reportFirst
                     && first.status() == CheckStatus.CRITICAL
-                    && !isReported()
-                    && nowNanos - sinceNanos < timeToPass().toNanos();
+                    && !isTtlCheck()
+                    && nowNanos - sinceNanos < maxTimeToPass().toNanos();
         }
 
         /**
          * Returns the longest time that a check may need to pass: its first probe may be an interval away. A failure is reported sooner.
          */
-        private Duration timeToPass() {
-            Schedule schedule = definition.schedule();
+        private Duration maxTimeToPass() {
+            ProbeSchedule schedule = definition.schedule();
             return schedule.interval().plus(schedule.timeout()).multipliedBy(schedule.successes());
         }
 
         Check result(long nowNanos) {
-            if (definition.question() instanceof Question.Reported reported
+            if (definition.kind() instanceof CheckKind.Ttl reported
                     && nowNanos - sinceNanos >= reported.ttl().toNanos()) {
                 return new Check(
                         definition.name(),

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent.definition;
 
-import io.serviceregistry.checks.Schedule;
+import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.client.CheckStatus;
 
 /**
@@ -8,4 +8,4 @@ import io.serviceregistry.client.CheckStatus;
  *
  * @param initial the status of the check until it has results
  */
-public record CheckDefinition(String name, Question question, Schedule schedule, CheckStatus initial) {}
+public record CheckDefinition(String name, CheckKind kind, ProbeSchedule schedule, CheckStatus initial) {}

@@ -5,8 +5,8 @@ public final class DefinitionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** Creates an exception for an error at a location such as {@code web.yaml:12}. */
-    public DefinitionException(String place, String mistake) {
-        super(place + ": " + mistake);
+    public DefinitionException(String location, String error) {
+        super(location + ": " + error);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent.definition;
 
-import io.serviceregistry.cli.text.TextFile;
+import io.serviceregistry.cli.text.UserTextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -32,90 +32,91 @@ public final class DefinitionFiles {
     private record Content(String text, @Nullable String failure) {}
 
     private final Path root;
-    private final Map<Path, Content> taken = new HashMap<>();
+    private final Map<Path, Content> loaded = new HashMap<>();
     /** The last valid definitions of each file, in the order of first loading. If two files define an instance, the earlier one wins. */
-    private final Map<Path, List<Definition>> good = new LinkedHashMap<>();
+    private final Map<Path, List<InstanceDefinition>> lastValid = new LinkedHashMap<>();
 
-    private final Map<Path, String> mistakes = new TreeMap<>();
-    private final Map<Path, Doubts> doubts = new TreeMap<>();
-    private Map<Path, Content> seen;
+    private final Map<Path, String> errors = new TreeMap<>();
+    private final Map<Path, DefinitionLinter> linters = new TreeMap<>();
+    private Map<Path, Content> lastRead;
     private List<Path> skipped = List.of();
 
     /** Loads the definitions from a file or folder. */
     public DefinitionFiles(Path root) {
         this.root = root;
-        seen = contents();
-        seen.forEach(this::take);
+        lastRead = contents();
+        lastRead.forEach(this::load);
     }
 
     /** Reads the definition files again, and returns true if anything has changed. */
-    public boolean look() {
-        Map<Path, Content> before = seen;
+    public boolean poll() {
+        Map<Path, Content> before = lastRead;
         List<Path> skippedBefore = skipped;
-        seen = contents();
-        List<Path> changed = Stream.concat(taken.keySet().stream(), seen.keySet().stream())
+        lastRead = contents();
+        List<Path> changed = Stream.concat(loaded.keySet().stream(), lastRead.keySet().stream())
                 .distinct()
-                .filter(file -> Objects.equals(seen.get(file), before.get(file))
-                        && !Objects.equals(seen.get(file), taken.get(file)))
+                .filter(file -> Objects.equals(lastRead.get(file), before.get(file))
+                        && !Objects.equals(lastRead.get(file), loaded.get(file)))
                 .toList();
-        changed.forEach(file -> take(file, seen.get(file)));
+        changed.forEach(file -> load(file, lastRead.get(file)));
         return !changed.isEmpty() || !skipped.equals(skippedBefore);
     }
 
     /** Returns the definitions in effect and the current errors. */
-    public Definitions definitions() {
-        List<String> all = new ArrayList<>(mistakes.values());
-        doubts.values().forEach(ofFile -> all.addAll(ofFile.mistakes()));
-        if (!skipped.isEmpty() && taken.isEmpty()) {
-            all.add(FileNames.describeSkipped(root, skipped));
+    public DefinitionSet definitions() {
+        List<String> all = new ArrayList<>(errors.values());
+        linters.values().forEach(ofFile -> all.addAll(ofFile.errors()));
+        if (!skipped.isEmpty() && loaded.isEmpty()) {
+            all.add(DefinitionFileNames.describeSkipped(root, skipped));
         }
-        return Definitions.of(good.values().stream().flatMap(List::stream).toList(), all);
+        return DefinitionSet.of(
+                lastValid.values().stream().flatMap(List::stream).toList(), all);
     }
 
     /** Returns a warning for each suspicious value, and one that lists the skipped files if other files were read. */
     public List<String> warnings() {
         List<String> all = new ArrayList<>();
-        doubts.values().forEach(ofFile -> all.addAll(ofFile.warnings()));
-        if (!skipped.isEmpty() && !taken.isEmpty()) {
-            all.add(FileNames.describeSkipped(root, skipped));
+        linters.values().forEach(ofFile -> all.addAll(ofFile.warnings()));
+        if (!skipped.isEmpty() && !loaded.isEmpty()) {
+            all.add(DefinitionFileNames.describeSkipped(root, skipped));
         }
         return all;
     }
 
-    private void take(Path file, @Nullable Content content) {
-        mistakes.remove(file);
+    private void load(Path file, @Nullable Content content) {
+        errors.remove(file);
         if (content == null) {
-            taken.remove(file);
-            good.remove(file);
-            doubts.remove(file);
+            loaded.remove(file);
+            lastValid.remove(file);
+            linters.remove(file);
             return;
         }
-        taken.put(file, content);
+        loaded.put(file, content);
         if (content.failure() != null) {
-            mistakes.put(file, file + ": " + content.failure());
+            errors.put(file, file + ": " + content.failure());
             return;
         }
         try {
-            Doubts found = new Doubts();
-            good.put(file, DefinitionReader.ofFile(file, content.text(), found));
-            doubts.put(file, found);
+            DefinitionLinter found = new DefinitionLinter();
+            lastValid.put(file, DefinitionReader.ofFile(file, content.text(), found));
+            linters.put(file, found);
         } catch (DefinitionException e) {
-            mistakes.put(file, e.getMessage());
+            errors.put(file, e.getMessage());
         }
     }
 
     private Map<Path, Content> contents() {
-        Map<Path, Content> contents = new TreeMap<>(FileNames.ORIGINALS_FIRST);
+        Map<Path, Content> contents = new TreeMap<>(DefinitionFileNames.ORIGINALS_FIRST);
         if (Files.isRegularFile(root)) {
             contents.put(root, content(root));
             return contents;
         }
         try (Stream<Path> listing = Files.list(root)) {
             List<Path> files = listing.sorted().toList();
-            files.stream().filter(FileNames::isDefinition).forEach(file -> contents.put(file, content(file)));
-            skipped = files.stream().filter(FileNames::isSkipped).toList();
+            files.stream().filter(DefinitionFileNames::isDefinition).forEach(file -> contents.put(file, content(file)));
+            skipped = files.stream().filter(DefinitionFileNames::isSkipped).toList();
         } catch (IOException | UncheckedIOException e) {
-            contents.putAll(taken);
+            contents.putAll(loaded);
             contents.put(root, unreadable(e));
         }
         return contents;
@@ -125,7 +126,7 @@ public final class DefinitionFiles {
         try {
             // Opening a named pipe would block forever.
             return Files.isRegularFile(file)
-                    ? new Content(TextFile.read(file), null)
+                    ? new Content(UserTextFile.read(file), null)
                     : new Content("", "is not a regular file");
         } catch (IOException e) {
             return unreadable(e);

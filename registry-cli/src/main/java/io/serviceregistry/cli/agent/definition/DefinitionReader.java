@@ -33,8 +33,8 @@ public final class DefinitionReader {
     /** Maximum number of instances per agent, which is the number of leases that the client renews in one request. */
     public static final int MAX_INSTANCES = 10_000;
 
-    static final String OWN_FORMAT =
-            "services: [{service: web, endpoint: \"http://10.0.0.7:80\"}]; docs/migrate.md shows how to convert Consul's files";
+    static final String FORMAT_HINT =
+            "services: [{service: web, endpoint: \"http://10.0.0.7:80\"}]; docs/guides/migrate.md shows how to convert Consul's files";
 
     static final int MAX_SHORT_NAME = 64;
     private static final int MAX_URI = 2_048;
@@ -49,37 +49,39 @@ public final class DefinitionReader {
     private DefinitionReader() {}
 
     /** Parses all definitions of a file. Only definitions from files may contain command checks. */
-    static List<Definition> ofFile(Path file, String text, Doubts doubts) {
-        Section root = new Section(Document.ofFile(file, text, doubts));
-        refuseOtherFormats(root);
-        List<Value> services = root.find("services")
-                .orElseThrow(() -> root.required("services").wrong("a list; for none, write services: []"))
+    static List<InstanceDefinition> ofFile(Path file, String text, DefinitionLinter linter) {
+        DocumentMapping root = new DocumentMapping(DocumentParser.ofFile(file, text, linter));
+        rejectConsulFormat(root);
+        List<DocumentValue> services = root.find("services")
+                .orElseThrow(() -> root.required("services").invalid("a list; for none, write services: []"))
                 .list(MAX_INSTANCES);
-        root.refuseOtherKeys();
-        Map<InstanceKey, Definition> all = new LinkedHashMap<>();
-        for (Value service : services) {
-            Definition definition = read(service, null, file.toAbsolutePath().getParent());
-            Definition first = all.putIfAbsent(definition.key(), definition);
+        root.rejectUnknownKeys();
+        Map<InstanceKey, InstanceDefinition> all = new LinkedHashMap<>();
+        for (DocumentValue service : services) {
+            InstanceDefinition definition =
+                    read(service, null, file.toAbsolutePath().getParent());
+            InstanceDefinition first = all.putIfAbsent(definition.key(), definition);
             if (first != null) {
-                throw twice(first, definition);
+                throw duplicateError(first, definition);
             }
         }
-        services.forEach(doubts::checkEntry);
+        services.forEach(linter::checkEntry);
         return List.copyOf(all.values());
     }
 
     /**
      * Rejects Consul service definitions, which have a top-level {@code service} or {@code services} with entries that use {@code name}.
      */
-    private static void refuseOtherFormats(Section root) {
-        Optional<Value> entries = root.peek("services").or(() -> root.peek("service"));
-        for (Value entry : entries.map(value -> value.list(MAX_INSTANCES)).orElse(List.of())) {
+    private static void rejectConsulFormat(DocumentMapping root) {
+        Optional<DocumentValue> entries = root.peek("services").or(() -> root.peek("service"));
+        for (DocumentValue entry :
+                entries.map(value -> value.list(MAX_INSTANCES)).orElse(List.of())) {
             if (!entry.isText() && !entry.isList()) {
-                Section keys = new Section(entry);
+                DocumentMapping keys = new DocumentMapping(entry);
                 if (keys.peek("name").isPresent() && keys.peek("service").isEmpty()) {
                     throw new DefinitionException(
-                            entry.place(),
-                            "has name instead of service, like a service definition of Consul (expected: " + OWN_FORMAT
+                            entry.location(),
+                            "has name instead of service, like a service definition of Consul (expected: " + FORMAT_HINT
                                     + ')');
                 }
             }
@@ -91,30 +93,31 @@ public final class DefinitionReader {
      *
      * @param key the instance key, or null to read it from the entry
      */
-    public static Definition ofEntry(Value entry, @Nullable InstanceKey key) {
+    public static InstanceDefinition ofEntry(DocumentValue entry, @Nullable InstanceKey key) {
         return read(entry, key, null);
     }
 
     /** Returns an instance key, validated against the registry's naming rules. */
-    public static InstanceKey key(Value namespace, Value service, Value id) {
-        return new InstanceKey(namespace.name(MAX_NAME), service.name(MAX_NAME), id.visible(MAX_NAME));
+    public static InstanceKey key(DocumentValue namespace, DocumentValue service, DocumentValue id) {
+        return new InstanceKey(namespace.name(MAX_NAME), service.name(MAX_NAME), id.printableAscii(MAX_NAME));
     }
 
     /** Returns the error for a duplicate definition of an instance. */
-    public static DefinitionException twice(Definition first, Definition second) {
+    public static DefinitionException duplicateError(InstanceDefinition first, InstanceDefinition second) {
         return new DefinitionException(
-                second.place(), second.key() + " is already defined by " + first.place() + " (expected: a unique id)");
+                second.location(),
+                second.key() + " is already defined by " + first.location() + " (expected: a unique id)");
     }
 
-    private static Definition read(Value entry, @Nullable InstanceKey key, @Nullable Path folder) {
-        Section section = new Section(entry);
+    private static InstanceDefinition read(DocumentValue entry, @Nullable InstanceKey key, @Nullable Path folder) {
+        DocumentMapping section = new DocumentMapping(entry);
         List<Endpoint> endpoints = endpoints(section.list("endpoint", MAX_ENDPOINTS));
         InstanceSpec spec = new InstanceSpec(
-                key == null ? keyOf(section, endpoints, entry.place()) : key,
+                key == null ? keyOf(section, endpoints, entry.location()) : key,
                 endpoints,
                 section.find("metadata").map(DefinitionReader::metadata).orElse(Map.of()),
                 section.list("tag", MAX_LABELS).stream()
-                        .map(tag -> tag.visible(MAX_LABEL))
+                        .map(tag -> tag.printableAscii(MAX_LABEL))
                         .collect(Collectors.toCollection(LinkedHashSet::new)),
                 section.find("zone").map(zone -> zone.name(MAX_SHORT_NAME)).orElse(""),
                 section.find("weight")
@@ -123,35 +126,40 @@ public final class DefinitionReader {
                 ReportedStatus.UP,
                 List.of(),
                 lease(section));
-        List<Value> checks = section.list("check", MAX_CHECKS);
-        section.refuseOtherKeys();
-        return new Definition(
-                spec, checks.stream().map(new CheckReader(spec, folder)::read).toList(), entry.place());
+        List<DocumentValue> checks = section.list("check", MAX_CHECKS);
+        section.rejectUnknownKeys();
+        return new InstanceDefinition(
+                spec,
+                checks.stream()
+                        .map(new CheckDefinitionReader(spec, folder)::read)
+                        .toList(),
+                entry.location());
     }
 
-    private static InstanceKey keyOf(Section section, List<Endpoint> endpoints, String place) {
-        Optional<Value> address = endpoints.stream()
+    private static InstanceKey keyOf(DocumentMapping section, List<Endpoint> endpoints, String location) {
+        Optional<DocumentValue> address = endpoints.stream()
                 .findFirst()
                 .flatMap(first -> EndpointUri.read(first.uri()))
-                .map(uri -> Value.of(place, "id", NetUtil.toSocketAddressString(uri.host(), uri.port())));
+                .map(uri -> DocumentValue.of(location, "id", NetUtil.toSocketAddressString(uri.host(), uri.port())));
         return key(
-                section.find("namespace").orElse(Value.of(place, "namespace", InstanceKey.DEFAULT_NAMESPACE)),
+                section.find("namespace")
+                        .orElse(DocumentValue.of(location, "namespace", InstanceKey.DEFAULT_NAMESPACE)),
                 section.required("service"),
                 section.find("id").or(() -> address).orElseGet(() -> section.required("id")));
     }
 
-    private static List<Endpoint> endpoints(List<Value> values) {
+    private static List<Endpoint> endpoints(List<DocumentValue> values) {
         List<Endpoint> endpoints = new ArrayList<>();
         Set<String> names = new HashSet<>();
-        for (Value value : values) {
-            String text = value.visible(MAX_URI);
+        for (DocumentValue value : values) {
+            String text = value.printableAscii(MAX_URI);
             Matcher named = NAMED.matcher(text);
             Endpoint endpoint = named.matches() ? new Endpoint(named.group(1), named.group(2)) : Endpoint.of(text);
             if (!isUri(endpoint.uri())) {
-                throw value.wrong("a URI with scheme, host and port, such as http://10.0.0.7:8080");
+                throw value.invalid("a URI with scheme, host and port, such as http://10.0.0.7:8080");
             }
             if (!endpoint.name().isEmpty() && !names.add(endpoint.name())) {
-                throw value.wrong("a unique name");
+                throw value.invalid("a unique name");
             }
             endpoints.add(endpoint);
         }
@@ -166,15 +174,16 @@ public final class DefinitionReader {
         }
     }
 
-    private static Map<String, String> metadata(Value pairs) {
+    private static Map<String, String> metadata(DocumentValue pairs) {
         Map<String, String> metadata = new LinkedHashMap<>();
         int bytes = 0;
-        for (Value pair : pairs.pairs(MAX_LABELS)) {
-            metadata.put(Value.of(pair.place(), pairs.key(), pair.key()).visible(MAX_LABEL), pair.text());
+        for (DocumentValue pair : pairs.pairs(MAX_LABELS)) {
+            metadata.put(
+                    DocumentValue.of(pair.location(), pairs.key(), pair.key()).printableAscii(MAX_LABEL), pair.text());
             bytes += pair.key().length() + pair.text().getBytes(UTF_8).length;
             if (bytes > MAX_METADATA_BYTES) {
                 throw new DefinitionException(
-                        pair.place(),
+                        pair.location(),
                         pair.key() + ": too long (expected: metadata of at most " + MAX_METADATA_BYTES
                                 + " bytes in all)");
             }
@@ -182,12 +191,12 @@ public final class DefinitionReader {
         return metadata;
     }
 
-    private static LeasePolicy lease(Section section) {
+    private static LeasePolicy lease(DocumentMapping section) {
         LeasePolicy lease = section.find("ttl")
                 .map(ttl -> LeasePolicy.ofTtl(ttl.duration(Duration.ofSeconds(1), Duration.ofDays(1))))
                 .orElse(LeasePolicy.DEFAULT);
         return section.find("remove-after")
-                .map(after -> after.word().equals("never")
+                .map(after -> after.keyword().equals("never")
                         ? lease.withoutRemoval()
                         : lease.withRemoveAfter(after.duration(Duration.ZERO, Duration.ofDays(7))))
                 .orElse(lease);

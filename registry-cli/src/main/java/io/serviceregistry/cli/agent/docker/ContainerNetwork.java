@@ -14,11 +14,11 @@ final class ContainerNetwork {
 
     private final JsonNode container;
     private final JsonNode owner;
-    private final String place;
+    private final String location;
 
-    ContainerNetwork(JsonNode container, JsonNode all, String place) {
+    ContainerNetwork(JsonNode container, JsonNode all, String location) {
         this.container = container;
-        this.place = place;
+        this.location = location;
         JsonNode current = container;
         for (int hops = 0; hops < MAX_HOPS && mode(current).startsWith(SHARED); hops++) {
             current = find(mode(current).substring(SHARED.length()), all);
@@ -40,14 +40,14 @@ final class ContainerNetwork {
                         .filter(address -> !address.isEmpty())
                         .limit(1))
                 .toList();
-        return theOnly(addresses, "addresses", "network");
+        return requireSingle(addresses, "addresses", "network");
     }
 
     /** Returns the exposed TCP or UDP ports. A container without ports uses those of its network's owner, unless the owner is a service. */
     List<String> ports(String protocol) {
-        boolean borrows =
-                container.path("Ports").isEmpty() && !owner.path("Labels").has(ContainerLabels.SERVICE);
-        return (borrows ? owner : container)
+        boolean usesOwnerPorts =
+                container.path("Ports").isEmpty() && !owner.path("Labels").has(ContainerLabelReader.SERVICE);
+        return (usesOwnerPorts ? owner : container)
                 .path("Ports")
                 .valueStream()
                 .filter(port -> port.path("Type").asText().equals(protocol))
@@ -57,7 +57,7 @@ final class ContainerNetwork {
     }
 
     String onlyPort(String protocol) {
-        return theOnly(ports(protocol), protocol.toUpperCase(Locale.ROOT) + " ports", "port");
+        return requireSingle(ports(protocol), protocol.toUpperCase(Locale.ROOT) + " ports", "port");
     }
 
     /** Finds a container by name, id or id prefix, as Docker does. */
@@ -72,13 +72,13 @@ final class ContainerNetwork {
                                 && other.path("Id").asText().startsWith(reference))
                         .findFirst())
                 .orElseThrow(() -> new DefinitionException(
-                        place, "shares the network of container " + reference + " (expected: a running container)"));
+                        location, "shares the network of container " + reference + " (expected: a running container)"));
     }
 
-    private String theOnly(List<String> found, String what, String label) {
+    private String requireSingle(List<String> found, String what, String label) {
         if (found.size() != 1) {
             throw new DefinitionException(
-                    place,
+                    location,
                     "has " + found.size() + ' ' + what + " (expected: one, or a label registry." + label
                             + " that names one)");
         }

@@ -3,12 +3,12 @@ package io.serviceregistry.cli.agent.check;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.checks.Finding;
-import io.serviceregistry.checks.Health;
-import io.serviceregistry.checks.PendingFinding;
-import io.serviceregistry.checks.Prober;
-import io.serviceregistry.cli.agent.Processes;
-import io.serviceregistry.cli.agent.definition.Question;
+import io.serviceregistry.checks.HealthProber;
+import io.serviceregistry.checks.ProbeFuture;
+import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.checks.ProbeStatus;
+import io.serviceregistry.cli.agent.TestProcesses;
+import io.serviceregistry.cli.agent.definition.CheckKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,36 +41,37 @@ class CommandProberClusterTest {
         "cat; exit 2, CRITICAL, exit code 2",
         "kill -9 0, CRITICAL, exit code 137"
     })
-    void theExitCodeIsTheResult(String line, Health health, String output) throws Exception {
-        assertThat(probe(line).get()).isEqualTo(new Finding(health, output));
+    void theExitCodeIsTheResult(String line, ProbeStatus health, String output) throws Exception {
+        assertThat(probe(line).get()).isEqualTo(new ProbeResult(health, output));
     }
 
     @Test
-    void aProgramThatIsMissingIsNamedWithoutTheWrapper() throws Exception {
+    void reportsAMissingProgramWithoutTheWrapperPrefix() throws Exception {
         assertThat(probe(List.of("no-such-program")).get().output()).startsWith("no-such-program: ");
     }
 
     @Test
-    void whatAHangingCommandHasPrintedIsThereForItsTimeOut() {
-        PendingFinding probe = probe("echo started; sleep 300");
+    void partialOutputOfAHangingCommandIsAvailable() {
+        ProbeFuture probe = probe("echo started; sleep 300");
         try {
-            Processes.soon().untilAsserted(() -> assertThat(probe.soFar()).isEqualTo("started"));
+            TestProcesses.eventually()
+                    .untilAsserted(() -> assertThat(probe.progressText()).isEqualTo("started"));
         } finally {
             probe.cancel(false);
         }
     }
 
     @Test
-    void tenMegabytesAreCut() throws Exception {
+    void truncatesLargeOutput() throws Exception {
         assertThat(probe("head -c 10000000 /dev/zero | tr '\\0' x").get())
-                .isEqualTo(Finding.passing("x".repeat(Finding.MAX_OUTPUT)));
+                .isEqualTo(ProbeResult.passing("x".repeat(ProbeResult.MAX_OUTPUT)));
     }
 
     @Test
-    void whatACommandLeavesBehindEndsWithIt() throws Exception {
-        assertThat(probe("sleep 300 & echo $! >pid").get().health()).isEqualTo(Health.PASSING);
+    void killsBackgroundProcessesWhenTheCommandExits() throws Exception {
+        assertThat(probe("sleep 300 & echo $! >pid").get().health()).isEqualTo(ProbeStatus.PASSING);
 
-        Processes.awaitEnd(Processes.awaitPid(folder.resolve("pid")));
+        TestProcesses.awaitExit(TestProcesses.awaitPid(folder.resolve("pid")));
     }
 
     @ParameterizedTest
@@ -81,20 +82,20 @@ class CommandProberClusterTest {
                 "setsid sh -c 'echo $$ >pid; exec sleep 300' & wait",
                 "echo $$ >pid; exec yes"
             })
-    void aCommandThatHangsEndsWithAllThatItStarted(String line) throws IOException {
-        Future<Finding> probe = probe(line);
-        long pid = Processes.awaitPid(folder.resolve("pid"));
+    void cancellingKillsTheCommandAndItsDescendants(String line) throws IOException {
+        Future<ProbeResult> probe = probe(line);
+        long pid = TestProcesses.awaitPid(folder.resolve("pid"));
 
         assertThat(probe.cancel(false)).isTrue();
 
-        Processes.awaitEnd(pid);
+        TestProcesses.awaitExit(pid);
     }
 
     @Test
-    void aLackOfThreadsIsLoggedOnceAndIsNoFinding() {
+    void threadExhaustionIsLoggedOnceAndYieldsNoResult() {
         List<String> log = new ArrayList<>();
-        Prober prober = new CommandProber(
-                new Question.Command(List.of("true"), folder),
+        HealthProber prober = new CommandProber(
+                new CheckKind.Command(List.of("true"), folder),
                 task -> {
                     throw new OutOfMemoryError("unable to create native thread");
                 },
@@ -105,12 +106,12 @@ class CommandProberClusterTest {
         assertThat(log).hasSize(1);
     }
 
-    private PendingFinding probe(String line) {
+    private ProbeFuture probe(String line) {
         return probe(List.of("sh", "-c", line));
     }
 
-    private PendingFinding probe(List<String> words) {
-        return new CommandProber(new Question.Command(words, folder), task -> new Thread(task).start(), said -> {})
+    private ProbeFuture probe(List<String> words) {
+        return new CommandProber(new CheckKind.Command(words, folder), task -> new Thread(task).start(), message -> {})
                 .probe();
     }
 }

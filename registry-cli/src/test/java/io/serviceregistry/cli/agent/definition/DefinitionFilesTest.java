@@ -28,15 +28,15 @@ class DefinitionFilesTest {
 
     @Test
     void theExamplesAreValidAndShowEveryKindOfCheck() {
-        Definitions examples = new DefinitionFiles(Path.of("../cluster-config/agent")).definitions();
+        DefinitionSet examples = new DefinitionFiles(Path.of("../cluster-config/agent")).definitions();
 
-        assertThat(examples.mistakes()).isEmpty();
+        assertThat(examples.errors()).isEmpty();
         // Only Docker's HEALTHCHECK yields a fixed result; a file cannot define one.
-        assertThat(Question.class.getPermittedSubclasses())
+        assertThat(CheckKind.class.getPermittedSubclasses())
                 .filteredOn(kind -> examples.instances().values().stream()
                         .flatMap(each -> each.checks().stream())
-                        .noneMatch(check -> kind.isInstance(check.question())))
-                .containsExactly(Question.Known.class);
+                        .noneMatch(check -> kind.isInstance(check.kind())))
+                .containsExactly(CheckKind.FixedResult.class);
     }
 
     @ParameterizedTest
@@ -74,10 +74,10 @@ class DefinitionFilesTest {
         check: {alias: {service: web}} | an alias of itself
         checks: [{ttl: 1s}, {ttl: 1s, name: ttl}] | no other check
         """)
-    void aMistakeHasItsFileLineAndRule(String line, String rule) throws IOException {
+    void errorNamesFileLineAndRule(String line, String rule) throws IOException {
         Path file = write("web.yaml", WEB + "  " + line);
 
-        assertThat(new DefinitionFiles(file).definitions().mistakes())
+        assertThat(new DefinitionFiles(file).definitions().errors())
                 .singleElement()
                 .asString()
                 .startsWith(file + ":4: ")
@@ -86,13 +86,13 @@ class DefinitionFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void valuesStayAsWrittenInWhateverEditor(String charset) throws IOException {
+    void preservesValuesInAnyEncodingAndLineEnding(String charset) throws IOException {
         String text =
                 "\uFEFF" + WEB + "  Remove_After: Never\n  metadata: {Version: 1.10, land: no, by: Müller}\n---\n";
         Files.writeString(folder.resolve("WEB.YML"), text.replace("\n", "\r\n"), Charset.forName(charset));
 
         assertThat(new DefinitionFiles(folder).definitions().instances().values())
-                .extracting(Definition::spec)
+                .extracting(InstanceDefinition::spec)
                 .containsExactly(InstanceSpec.of("web", "web_1:80", "http://web_1")
                         .withMetadata(Map.of("Version", "1.10", "land", "no", "by", "Müller"))
                         .withLease(LeasePolicy.DEFAULT.withoutRemoval()));
@@ -100,17 +100,17 @@ class DefinitionFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "services:", "services: [", "\0", "services: []\n---\nservices: []"})
-    void aBadFileKeepsItsLastGoodVersionAndHoldsUpNoOther(String bad) throws IOException {
+    void invalidFileKeepsItsLastValidVersionAndBlocksNoOther(String bad) throws IOException {
         write("web.yaml", WEB);
         DefinitionFiles files = new DefinitionFiles(folder);
         write("web.yaml", bad);
         write("web.yaml~", "of an editor");
         write("db.json", "{\n\t\"services\": [{\"service\": \"db\", \"id\": 1}]}");
 
-        assertThat(settled(files).instances().keySet())
+        assertThat(pollTwice(files).instances().keySet())
                 .extracting(InstanceKey::service)
                 .containsExactly("web", "db");
-        assertThat(files.definitions().mistakes()).hasSize(1);
+        assertThat(files.definitions().errors()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -123,83 +123,83 @@ class DefinitionFilesTest {
                 "endpoints:",
                 "check: {http: /, tcp: null, headers: null}"
             })
-    void nullIsAsGoodAsLeftOut(String line) throws IOException {
+    void nullEqualsAnAbsentKey(String line) throws IOException {
         assertThat(new DefinitionFiles(write("web.yaml", WEB + "  " + line))
                         .definitions()
                         .instances()
                         .values())
-                .extracting(Definition::spec)
+                .extracting(InstanceDefinition::spec)
                 .containsExactly(InstanceSpec.of("web", "web_1:80", "http://web_1"));
     }
 
     @Test
-    void aFileIsGoneOnlyWhenTwoLooksMissIt() throws IOException {
+    void fileIsRemovedOnlyAfterTwoPollsMissIt() throws IOException {
         Path file = write("web.yaml", WEB);
         DefinitionFiles files = new DefinitionFiles(folder);
         Files.delete(file);
 
-        assertThat(files.look()).isFalse();
-        assertThat(files.look()).isTrue();
+        assertThat(files.poll()).isFalse();
+        assertThat(files.poll()).isTrue();
         assertThat(files.definitions().instances()).isEmpty();
     }
 
     @Test
-    void aFolderThatIsAwayDeregistersNothing() throws IOException {
+    void missingFolderDeregistersNothing() throws IOException {
         Path inner = Files.createDirectory(folder.resolve("inner"));
         write("inner/web.yaml", WEB);
         DefinitionFiles files = new DefinitionFiles(inner);
         Path away = Files.move(inner, folder.resolve("away"));
 
-        assertThat(settled(files).instances()).hasSize(1);
-        assertThat(files.definitions().mistakes()).hasSize(1);
+        assertThat(pollTwice(files).instances()).hasSize(1);
+        assertThat(files.definitions().errors()).hasSize(1);
         Files.move(away, inner);
-        assertThat(settled(files).mistakes()).isEmpty();
+        assertThat(pollTwice(files).errors()).isEmpty();
     }
 
     @Test
-    void aCopyTakesNoInstanceFromItsOriginal() throws IOException {
+    void copyOfAFileDoesNotOverrideTheOriginal() throws IOException {
         Path original = write("web.yaml", WEB);
         DefinitionFiles files = new DefinitionFiles(folder);
         write("copy.yaml", WEB);
-        assertThat(settled(files).mistakes()).singleElement().asString().contains("already defined by " + original);
+        assertThat(pollTwice(files).errors()).singleElement().asString().contains("already defined by " + original);
 
         write("web.yaml", WEB + "  weight: 7");
-        assertThat(settled(files).mistakes()).singleElement().asString().contains("already defined by " + original);
+        assertThat(pollTwice(files).errors()).singleElement().asString().contains("already defined by " + original);
     }
 
     @Test
-    void aCopyDoesNotWinAtTheStart() throws IOException {
+    void originalWinsOverCopiesAtStartup() throws IOException {
         for (String name : List.of("web - Copy.yaml", "Copy of web.yaml", "web-2.yaml", "web.1.yaml")) {
             write(name, WEB + "  weight: 7");
         }
         Path original = write("web.yaml", WEB);
 
-        assertThat(new DefinitionFiles(folder).definitions().mistakes())
+        assertThat(new DefinitionFiles(folder).definitions().errors())
                 .hasSize(4)
-                .allSatisfy(mistake -> assertThat(mistake).contains("already defined by " + original));
+                .allSatisfy(error -> assertThat(error).contains("already defined by " + original));
     }
 
     @Test
-    void skippedFilesAreAMistakeIfNothingElseIsReadAndAWarningOtherwise() throws IOException {
+    void skippedFilesAreAnErrorIfNothingElseIsReadAndAWarningOtherwise() throws IOException {
         for (String name : List.of("web.hcl", "web.conf", "web.yaml.txt", "README", "check.sh", "a.yaml.bak", ".a")) {
             write(name, WEB);
         }
         String skipped = "skipped web.conf, web.hcl, web.yaml.txt (expected: *.yaml";
         DefinitionFiles files = new DefinitionFiles(folder);
-        assertThat(files.definitions().mistakes()).singleElement().asString().contains(skipped, "docs/migrate.md");
+        assertThat(files.definitions().errors()).singleElement().asString().contains(skipped, "docs/guides/migrate.md");
 
         write("web.yaml", WEB);
-        assertThat(settled(files).mistakes()).isEmpty();
+        assertThat(pollTwice(files).errors()).isEmpty();
         assertThat(files.warnings()).singleElement().asString().contains(skipped);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{\"service\": {\"name\": \"web\"}}", "{\"Services\": [{\"Name\": \"web\"}]}"})
     void aServiceFileOfConsulIsRecognized(String json) throws IOException {
-        assertThat(new DefinitionFiles(write("web.json", json)).definitions().mistakes())
+        assertThat(new DefinitionFiles(write("web.json", json)).definitions().errors())
                 .singleElement()
                 .asString()
-                .contains("service definition of Consul", "docs/migrate.md");
+                .contains("service definition of Consul", "docs/guides/migrate.md");
     }
 
     @ParameterizedTest
@@ -210,22 +210,22 @@ class DefinitionFilesTest {
         check: {command: [ls, ~]} | no shell expands
         metadata: {a: null} | is read as an empty string
         """)
-    void aDoubtfulValueGetsAWarning(String line, String warning) throws IOException {
+    void warnsAboutSuspiciousValues(String line, String warning) throws IOException {
         DefinitionFiles files = new DefinitionFiles(write("web.yaml", WEB + "  " + line));
 
-        assertThat(files.definitions().mistakes()).isEmpty();
+        assertThat(files.definitions().errors()).isEmpty();
         assertThat(files.warnings()).singleElement().asString().contains("web.yaml:4: ", warning);
     }
 
     @Test
-    void dollarSignsThatAreNoVariablesGetNoMessage() throws IOException {
+    void ignoresDollarSignsThatAreNotVariables() throws IOException {
         DefinitionFiles files = new DefinitionFiles(write("web.yaml", WEB + """
                   metadata: {price: $5, hash: $2a$10$N9qo8, pattern: ^a$, version: !!str 1}
                   tags: ["a=b,c"]
                   checks: [{http: /$metadata}, {command: test -d $HOME}, {command: [sh, -c, test -d $HOME]}]
                 """));
 
-        assertThat(files.definitions().mistakes()).isEmpty();
+        assertThat(files.definitions().errors()).isEmpty();
         assertThat(files.warnings()).isEmpty();
     }
 
@@ -237,8 +237,8 @@ class DefinitionFilesTest {
                 .singleElement()
                 .satisfies(web -> {
                     assertThat(web.key().toString()).endsWith("web-$HOSTNAME");
-                    assertThat(web.checks().get(0).question())
-                            .isEqualTo(new Question.Command(List.of("ls", "~", "null"), folder));
+                    assertThat(web.checks().get(0).kind())
+                            .isEqualTo(new CheckKind.Command(List.of("ls", "~", "null"), folder));
                 });
     }
 
@@ -251,19 +251,19 @@ class DefinitionFilesTest {
                 "check: {http: /, headers: {Authorization:Bearer SECRET}}",
                 "check: {http: /, Authorization:SECRET}"
             })
-    void noMistakePrintsASecret(String line) throws IOException {
+    void errorsNeverPrintSecrets(String line) throws IOException {
         write("web.yaml", WEB + "  " + line);
         write("token.yaml", "SECRET");
         write("web.json", "{\"services\": SECRET}");
 
-        assertThat(new DefinitionFiles(folder).definitions().mistakes())
+        assertThat(new DefinitionFiles(folder).definitions().errors())
                 .hasSize(3)
-                .noneMatch(mistake -> mistake.contains("SECRET"));
+                .noneMatch(error -> error.contains("SECRET"));
     }
 
-    private static Definitions settled(DefinitionFiles files) {
-        files.look();
-        files.look();
+    private static DefinitionSet pollTwice(DefinitionFiles files) {
+        files.poll();
+        files.poll();
         return files.definitions();
     }
 

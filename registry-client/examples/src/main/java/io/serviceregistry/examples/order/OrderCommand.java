@@ -11,8 +11,8 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
 import io.serviceregistry.client.grpc.ResolverOptions;
-import io.serviceregistry.examples.registration.RegistrationNews;
-import io.serviceregistry.examples.registration.RegistryOption;
+import io.serviceregistry.examples.registration.RegistrationReporter;
+import io.serviceregistry.examples.registration.RegistryConnectionOptions;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -67,7 +67,7 @@ public final class OrderCommand implements Callable<Integer> {
     private @Nullable Path cache;
 
     @Mixin
-    private RegistryOption registry = new RegistryOption();
+    private RegistryConnectionOptions registry = new RegistryConnectionOptions();
 
     /** Called by picocli. */
     public OrderCommand() {}
@@ -75,25 +75,26 @@ public final class OrderCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         RegistryClient client = registry.connect();
-        RegistrationNews news = new RegistrationNews(this::say);
+        RegistrationReporter reporter = new RegistrationReporter(this::print);
         client.keepRegistered(
-                InstanceSpec.of(InstanceKey.of("order", id)), RegistrationOptions.DEFAULT.withListener(news));
+                InstanceSpec.of(InstanceKey.of("order", id)), RegistrationOptions.DEFAULT.withListener(reporter));
 
         ManagedChannel channel = channel(client);
         ServiceView payments = client.view(cached(ViewQuery.of("payment"))); // only for the status line
-        Tally tally = new Tally();
-        RegistryReport report = new RegistryReport(payments, Clock.systemUTC());
-        Orders orders = new Orders(channel, attempts > 1, tally);
-        Pace pace = new Pace(rate, orders::place, () -> say(tally.take() + " | " + report.line()));
+        OrderStats stats = new OrderStats();
+        RegistryStatusLine report = new RegistryStatusLine(payments, Clock.systemUTC());
+        OrderPlacer orders = new OrderPlacer(channel, attempts > 1, stats);
+        OrderScheduler scheduler =
+                new OrderScheduler(rate, orders::place, () -> print(stats.summarizeAndReset() + " | " + report.line()));
 
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            pace.stop();
-            orders.finish(Duration.ofSeconds(deadlineSeconds + 1L));
+            scheduler.stop();
+            orders.awaitCompletion(Duration.ofSeconds(deadlineSeconds + 1L));
             channel.shutdownNow();
             client.close(); // deregisters and closes the views
-            say("stopped; since the last line: " + tally.take());
+            print("stopped; since the last line: " + stats.summarizeAndReset());
         }));
-        news.end().join();
+        reporter.finalState().join();
         return 1; // the registration was fenced or rejected
     }
 
@@ -114,7 +115,7 @@ public final class OrderCommand implements Callable<Integer> {
         return cache == null ? query : query.withCache(cache);
     }
 
-    private void say(String what) {
+    private void print(String what) {
         System.out.println(id + ": " + what);
     }
 }

@@ -24,7 +24,7 @@ final class PaymentCalls {
     static final int MAX_ATTEMPTS = 5;
 
     /** The status codes with which a call fails if its instance has died. */
-    static final List<Status.Code> GONE = List.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
+    static final List<Status.Code> RETRYABLE_CODES = List.of(Status.Code.UNAVAILABLE, Status.Code.UNKNOWN);
 
     private PaymentCalls() {}
 
@@ -55,7 +55,7 @@ final class PaymentCalls {
                             "backoffMultiplier",
                             2.0,
                             "retryableStatusCodes",
-                            GONE.stream().map(Status.Code::name).toList()));
+                            RETRYABLE_CODES.stream().map(Status.Code::name).toList()));
         }
         return Map.of("loadBalancingConfig", List.of(Map.of("round_robin", Map.of())), "methodConfig", List.of(method));
     }

@@ -7,8 +7,8 @@ import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.examples.registration.RegistrationNews;
-import io.serviceregistry.examples.registration.RegistryOption;
+import io.serviceregistry.examples.registration.RegistrationReporter;
+import io.serviceregistry.examples.registration.RegistryConnectionOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -61,43 +61,43 @@ public final class PaymentCommand implements Callable<Integer> {
     private long takesMillis;
 
     @Mixin
-    private RegistryOption registry = new RegistryOption();
+    private RegistryConnectionOptions registry = new RegistryConnectionOptions();
 
     /** Called by picocli. */
     public PaymentCommand() {}
 
     @Override
     public Integer call() throws IOException {
-        Charges charges = new Charges(() -> UUID.randomUUID().toString());
+        ChargeLedger charges = new ChargeLedger(() -> UUID.randomUUID().toString());
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
                 .addService(new PaymentService(
                         id, charges, CompletableFuture.delayedExecutor(takesMillis, TimeUnit.MILLISECONDS)))
                 .build()
                 .start();
         String address = host.getHostAddress() + ':' + server.getPort();
-        say("process " + ProcessHandle.current().pid() + " listening on " + address);
+        print("process " + ProcessHandle.current().pid() + " listening on " + address);
 
         // Register only after the server has started. The client then keeps the instance registered through registry
         // outages.
         RegistryClient client = registry.connect();
-        RegistrationNews news = new RegistrationNews(this::say);
+        RegistrationReporter reporter = new RegistrationReporter(this::print);
         Registration registration = client.keepRegistered(
                 InstanceSpec.of(InstanceKey.of("payment", id))
                         .withEndpoint("grpc", "grpc://" + address)
                         .withZone(zone)
                         .withWeight(weight),
-                RegistrationOptions.DEFAULT.withListener(news).keptOnExit()); // closed last, by the shutdown hook
+                RegistrationOptions.DEFAULT.withListener(reporter).keptOnExit()); // closed last, by the shutdown hook
 
-        Departure departure = new Departure(server, registration, client);
+        GracefulShutdown shutdown = new GracefulShutdown(server, registration, client);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            say("draining");
-            say(departure.leave() + ", " + charges.made() + " orders charged");
+            print("draining");
+            print(shutdown.run() + ", " + charges.chargeCount() + " orders charged");
         }));
-        news.end().join();
+        reporter.finalState().join();
         return 1; // fenced or rejected; the shutdown hook runs as on a signal
     }
 
-    private void say(String what) {
+    private void print(String what) {
         System.out.println(id + ": " + what);
     }
 }

@@ -24,7 +24,7 @@ class PaymentCallsTest {
 
     /** Simulates a call on a connection that has closed before gRPC notices. A real kill would hit this window only rarely. */
     @Test
-    void aChargeOutlivesAConnectionThatHasJustEnded() throws IOException {
+    void retriesAChargeOnAJustClosedConnection() throws IOException {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new FailingAtFirst())
                 .build()
@@ -49,14 +49,14 @@ class PaymentCallsTest {
                 List.of(Status.UNKNOWN.withDescription("channel closed"), Status.UNAVAILABLE));
 
         @Override
-        public void charge(ChargeRequest request, StreamObserver<ChargeResponse> answer) {
+        public void charge(ChargeRequest request, StreamObserver<ChargeResponse> response) {
             Status failure = failures.poll();
             if (failure != null) {
-                answer.onError(failure.asException());
+                response.onError(failure.asException());
                 return;
             }
-            answer.onNext(ChargeResponse.getDefaultInstance());
-            answer.onCompleted();
+            response.onNext(ChargeResponse.getDefaultInstance());
+            response.onCompleted();
         }
     }
 }

@@ -16,14 +16,14 @@ class PaymentServiceTest {
     private final List<Runnable> atTheBank = new ArrayList<>();
     private final AtomicInteger ids = new AtomicInteger();
     private final PaymentService service =
-            new PaymentService("p1", new Charges(() -> "pay-" + ids.incrementAndGet()), atTheBank::add);
+            new PaymentService("p1", new ChargeLedger(() -> "pay-" + ids.incrementAndGet()), atTheBank::add);
 
     @Test
-    void aChargeIsAnsweredOnceTheBankHasAnswered() {
-        RecordingAnswer answer = charge("a", 100);
-        assertThat(answer.seen).isEmpty();
+    void respondsAfterTheBankDelay() {
+        RecordingObserver observer = charge("a", 100);
+        assertThat(observer.seen).isEmpty();
         atTheBank.forEach(Runnable::run);
-        assertThat(answer.seen)
+        assertThat(observer.seen)
                 .containsExactly(
                         ChargeResponse.newBuilder()
                                 .setPaymentId("pay-1")
@@ -33,33 +33,33 @@ class PaymentServiceTest {
     }
 
     @Test
-    void aChargeThatIsRepeatedBeforeItIsAnsweredIsTheSameCharge() {
-        RecordingAnswer first = charge("a", 100);
-        RecordingAnswer second = charge("a", 100);
+    void deduplicatesARetryOfAPendingCharge() {
+        RecordingObserver first = charge("a", 100);
+        RecordingObserver second = charge("a", 100);
         atTheBank.forEach(Runnable::run);
         assertThat(second.seen).hasSize(2).isEqualTo(first.seen);
     }
 
     @Test
-    void whatCannotBeChargedIsRefused() {
+    void rejectsInvalidCharges() {
         assertThat(charge("", 100).seen).containsExactly(Status.Code.INVALID_ARGUMENT);
         assertThat(charge("a", 0).seen).containsExactly(Status.Code.INVALID_ARGUMENT);
         charge("a", 100);
         assertThat(charge("a", 200).seen).containsExactly(Status.Code.ALREADY_EXISTS);
     }
 
-    private RecordingAnswer charge(String order, long cents) {
-        RecordingAnswer answer = new RecordingAnswer();
+    private RecordingObserver charge(String order, long cents) {
+        RecordingObserver observer = new RecordingObserver();
         service.charge(
                 ChargeRequest.newBuilder()
                         .setOrderId(order)
                         .setAmountCents(cents)
                         .build(),
-                answer);
-        return answer;
+                observer);
+        return observer;
     }
 
-    private static final class RecordingAnswer implements StreamObserver<ChargeResponse> {
+    private static final class RecordingObserver implements StreamObserver<ChargeResponse> {
         private final List<Object> seen = new ArrayList<>();
 
         @Override

@@ -5,7 +5,7 @@ import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transport-level failure of one RPC attempt. {@link StatusMapper} converts it to a public exception.
+ * The transport-level failure of one RPC attempt. {@link GrpcExceptionMapper} converts it to a public exception.
  *
  * <p>Has no stack trace, because an outage creates many of these, all in the same place.
  */

@@ -17,13 +17,12 @@ public final class Backoff {
      * The range of the backoff.
      *
      * @param base the upper bound of the first delay
-     * @param longest the upper bound of all delays
+     * @param max the upper bound of all delays
      */
-    public record Bounds(Duration base, Duration longest) {
+    public record Bounds(Duration base, Duration max) {
         public Bounds {
-            if (base.isNegative() || base.isZero() || longest.compareTo(base) < 0) {
-                throw new IllegalArgumentException(
-                        "base: " + base + ", max: " + longest + " (expected: 0 < base <= max)");
+            if (base.isNegative() || base.isZero() || max.compareTo(base) < 0) {
+                throw new IllegalArgumentException("base: " + base + ", max: " + max + " (expected: 0 < base <= max)");
             }
         }
     }
@@ -34,7 +33,7 @@ public final class Backoff {
 
     public Backoff(Bounds bounds, RandomGenerator random) {
         this.baseNanos = bounds.base().toNanos();
-        this.maxNanos = bounds.longest().toNanos();
+        this.maxNanos = bounds.max().toNanos();
         this.random = random;
     }
 
@@ -49,8 +48,8 @@ public final class Backoff {
     }
 
     /** Returns a random delay between 0 and the given non-negative limit. */
-    public long withinNanos(long longestNanos) {
-        return random.nextLong(longestNanos + 1);
+    public long withinNanos(long limitNanos) {
+        return random.nextLong(limitNanos + 1);
     }
 
     /** Returns the upper bound of the delay after the given number of failures. */

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A {@link Scheduler} that uses one daemon thread and {@code System.nanoTime}. */
-public final class DaemonScheduler implements Scheduler, AutoCloseable {
+/** A {@link SerialScheduler} that uses one daemon thread and {@code System.nanoTime}. */
+public final class DaemonScheduler implements SerialScheduler, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DaemonScheduler.class);
 

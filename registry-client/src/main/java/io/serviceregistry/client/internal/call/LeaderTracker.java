@@ -27,17 +27,17 @@ final class LeaderTracker {
 
     /** Records the header of a response from the node at {@code address}. */
     void observe(String address, ResponseHeader header) {
-        ClusterIdentity answering = ClusterIdentity.of(header);
-        if (!answering.continues(cluster)) {
-            forget();
+        ClusterIdentity responding = ClusterIdentity.of(header);
+        if (!responding.continues(cluster)) {
+            reset();
         }
-        cluster = answering;
+        cluster = responding;
         if (!header.getNodeId().isEmpty()
                 && (addressByNodeId.size() < MAX_NODES || addressByNodeId.containsKey(header.getNodeId()))) {
             addressByNodeId.put(header.getNodeId(), address);
         }
-        boolean abdicates = header.getNodeId().equals(leaderId) && header.getRole() != NodeRole.NODE_ROLE_LEADER;
-        if (leaderAddress != null && header.getLogIndex() < learnedAtIndex && !abdicates) {
+        boolean steppedDown = header.getNodeId().equals(leaderId) && header.getRole() != NodeRole.NODE_ROLE_LEADER;
+        if (leaderAddress != null && header.getLogIndex() < learnedAtIndex && !steppedDown) {
             return;
         }
         learnedAtIndex = header.getLogIndex();
@@ -55,7 +55,7 @@ final class LeaderTracker {
         return Optional.ofNullable(leaderAddress);
     }
 
-    private void forget() {
+    private void reset() {
         addressByNodeId.clear();
         leaderId = "";
         leaderAddress = null;

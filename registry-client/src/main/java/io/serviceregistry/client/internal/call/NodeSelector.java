@@ -31,42 +31,42 @@ public final class NodeSelector {
 
     private static final Logger log = LoggerFactory.getLogger(NodeSelector.class);
 
-    private static final long FIRST_SUSPICION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long LONGEST_SUSPICION_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long INITIAL_PENALTY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long MAX_PENALTY_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** Maximum penalty for a leader address that is known only from headers, which clients may never be able to reach. */
-    private static final long LONGEST_SUSPICION_OF_LEARNED_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long MAX_LEARNED_PENALTY_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private static final long PROBATION_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int MAX_DOUBLINGS = 20;
     private static final int MAX_LEARNED = 64; // bounds the addresses taken from responses
 
     /** Notified when a node responds or fails. Called on any thread, and must return quickly. */
-    public interface Witness {
+    public interface HealthListener {
         /** Called when a node has responded. */
-        void answered();
+        void onNodeResponse();
 
         /** Called when a node did not respond or reported that it cannot serve requests. */
-        void failed();
+        void onNodeFailure();
     }
 
-    private static final Witness NOBODY = new Witness() {
+    private static final HealthListener NO_LISTENER = new HealthListener() {
         @Override
-        public void answered() {}
+        public void onNodeResponse() {}
 
         @Override
-        public void failed() {}
+        public void onNodeFailure() {}
     };
 
-    private final Map<String, Suspicion> suspicions = new HashMap<>();
+    private final Map<String, Penalty> penalties = new HashMap<>();
     private final LeaderTracker leaderTracker = new LeaderTracker();
     private volatile List<String> ring; // never empty; immutable
-    private volatile Witness witness = NOBODY;
+    private volatile HealthListener listener = NO_LISTENER;
     private String sticky; // the preferred node; always in the ring
 
-    private static final class Suspicion {
+    private static final class Penalty {
         int failures;
         long untilNanos;
-        boolean stranger;
+        boolean wrongAddress;
     }
 
     /** Creates a selector over the configured addresses, shuffled with {@code random}. */
@@ -85,7 +85,7 @@ public final class NodeSelector {
     /**
      * Replaces the address list with a non-empty one. A removed node is chosen only while it leads. Remaining nodes keep their penalties.
      */
-    public synchronized void change(List<String> newRing) {
+    public synchronized void setRing(List<String> newRing) {
         ring = List.copyOf(newRing);
         if (!ring.contains(sticky)) {
             sticky = ring.get(0);
@@ -93,8 +93,8 @@ public final class NodeSelector {
     }
 
     /** Sets the only listener for node responses and failures. */
-    public void tell(Witness newWitness) {
-        witness = newWitness;
+    public void setListener(HealthListener newListener) {
+        listener = newListener;
     }
 
     /** Returns the leader's address, if known. */
@@ -106,15 +106,15 @@ public final class NodeSelector {
     synchronized String pick(boolean preferLeader, Set<String> tried, long nowNanos) {
         if (preferLeader) {
             Optional<String> leader = leaderTracker.leader();
-            if (leader.isPresent() && !tried.contains(leader.get()) && isWell(leader.get(), nowNanos)) {
+            if (leader.isPresent() && !tried.contains(leader.get()) && isHealthy(leader.get(), nowNanos)) {
                 return onProbation(leader.get(), nowNanos);
             }
         }
-        Optional<String> well = next(address -> !tried.contains(address) && isWell(address, nowNanos));
-        if (well.isPresent()) {
-            return onProbation(well.get(), nowNanos);
+        Optional<String> healthy = next(address -> !tried.contains(address) && isHealthy(address, nowNanos));
+        if (healthy.isPresent()) {
+            return onProbation(healthy.get(), nowNanos);
         }
-        return next(address -> !tried.contains(address) && !isStranger(address))
+        return next(address -> !tried.contains(address) && !isWrongAddress(address))
                 .or(() -> next(address -> !tried.contains(address)))
                 .orElse(sticky);
     }
@@ -133,86 +133,86 @@ public final class NodeSelector {
     }
 
     /** Clears the penalty of a node that has responded, even if it rejected the request. */
-    public synchronized void answered(String address) {
-        suspicions.remove(address);
+    public synchronized void markHealthy(String address) {
+        penalties.remove(address);
     }
 
     /** Makes the node that renews the leases the preferred one, so that new calls share its connection. */
-    public synchronized void settle(String address) {
+    public synchronized void prefer(String address) {
         if (ring.contains(address)) {
             sticky = address;
         }
     }
 
     /** Records the header of a response from a node. */
-    public void learn(String address, ResponseHeader header) {
+    public void observeHeader(String address, ResponseHeader header) {
         synchronized (this) {
             leaderTracker.observe(address, header);
         }
-        witness.answered();
+        listener.onNodeResponse();
     }
 
     /** Penalizes a node that did not respond or reported that it cannot serve requests. */
-    public void failed(String address, long nowNanos) {
-        suspect(address, nowNanos);
-        witness.failed();
+    public void markFailed(String address, long nowNanos) {
+        penalize(address, nowNanos);
+        listener.onNodeFailure();
     }
 
     /** Marks an address at which a server other than a registry node responded. */
-    public synchronized void stranger(String address) {
-        Suspicion suspicion = suspicionOf(address);
-        if (!suspicion.stranger) {
-            suspicion.stranger = true;
+    public synchronized void markWrongAddress(String address) {
+        Penalty penalty = penaltyOf(address);
+        if (!penalty.wrongAddress) {
+            penalty.wrongAddress = true;
             log.warn(
                     "The server at {} is not a registry node and will be tried last; check that this is a"
                             + " gRPC address",
                     address);
         }
-        leave(address);
+        moveAwayFrom(address);
     }
 
     /** Returns false if every address is known to lead to a server that is not a registry node. */
     synchronized boolean mayFindNode() {
-        return !ring.stream().allMatch(this::isStranger);
+        return !ring.stream().allMatch(this::isWrongAddress);
     }
 
-    private synchronized void suspect(String address, long nowNanos) {
+    private synchronized void penalize(String address, long nowNanos) {
         boolean inRing = ring.contains(address);
-        Suspicion suspicion = suspicionOf(address);
-        long longest = inRing ? LONGEST_SUSPICION_NANOS : LONGEST_SUSPICION_OF_LEARNED_NANOS;
-        long span = Math.min(longest, FIRST_SUSPICION_NANOS << Math.min(suspicion.failures, MAX_DOUBLINGS));
-        suspicion.failures++;
-        suspicion.untilNanos = nowNanos + span;
-        leave(address);
+        Penalty penalty = penaltyOf(address);
+        long longest = inRing ? MAX_PENALTY_NANOS : MAX_LEARNED_PENALTY_NANOS;
+        long span = Math.min(longest, INITIAL_PENALTY_NANOS << Math.min(penalty.failures, MAX_DOUBLINGS));
+        penalty.failures++;
+        penalty.untilNanos = nowNanos + span;
+        moveAwayFrom(address);
     }
 
-    private Suspicion suspicionOf(String address) {
-        if (suspicions.size() >= ring.size() + MAX_LEARNED) {
-            suspicions.keySet().retainAll(ring);
+    private Penalty penaltyOf(String address) {
+        if (penalties.size() >= ring.size() + MAX_LEARNED) {
+            penalties.keySet().retainAll(ring);
         }
-        return suspicions.computeIfAbsent(address, unused -> new Suspicion());
+        return penalties.computeIfAbsent(address, unused -> new Penalty());
     }
 
-    private void leave(String address) {
+    private void moveAwayFrom(String address) {
         if (sticky.equals(address)) {
             sticky = ring.get((ring.indexOf(sticky) + 1) % ring.size());
         }
     }
 
-    private boolean isWell(String address, long nowNanos) {
-        Suspicion suspicion = suspicions.get(address);
-        return suspicion == null || !suspicion.stranger && nowNanos - suspicion.untilNanos >= 0;
+    private boolean isHealthy(String address, long nowNanos) {
+        Penalty penalty = penalties.get(address);
+        return penalty == null || !penalty.wrongAddress && nowNanos - penalty.untilNanos >= 0;
     }
 
-    private boolean isStranger(String address) {
-        Suspicion suspicion = suspicions.get(address);
-        return suspicion != null && suspicion.stranger;
+    private boolean isWrongAddress(String address) {
+        Penalty penalty = penalties.get(address);
+        return penalty != null && penalty.wrongAddress;
     }
 
     private String onProbation(String address, long nowNanos) {
-        Suspicion suspicion = suspicions.get(address);
-        if (suspicion != null) {
-            suspicion.untilNanos = nowNanos + PROBATION_NANOS;
+        Penalty penalty = penalties.get(address);
+        if (penalty != null) {
+            penalty.untilNanos = nowNanos + PROBATION_NANOS;
         }
         return address;
     }

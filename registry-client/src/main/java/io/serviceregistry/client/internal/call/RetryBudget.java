@@ -12,8 +12,7 @@ package io.serviceregistry.client.internal.call;
 public final class RetryBudget {
 
     private static final double CAPACITY = 100; // burst of retries allowed for a leader change
-    private static final double PER_CALL =
-            0.2; // retries add at most 20% to a busy client's load
+    private static final double PER_CALL = 0.2; // retries add at most 20% to a busy client's load
     private static final double PER_SECOND = 20; // lets an idle client retry too
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -25,12 +24,12 @@ public final class RetryBudget {
     }
 
     /** Adds the tokens earned by a new call. */
-    public synchronized void called() {
+    public synchronized void onCallStarted() {
         tokens = Math.min(CAPACITY, tokens + PER_CALL);
     }
 
     /** Reserves a token and returns the nanoseconds until it is available, or 0 if it is available now. */
-    public synchronized long take(long nowNanos) {
+    public synchronized long reserve(long nowNanos) {
         double elapsed = Math.max(0, nowNanos - filledAtNanos) / NANOS_PER_SECOND;
         filledAtNanos = nowNanos;
         tokens = Math.min(CAPACITY, tokens + elapsed * PER_SECOND) - 1;
@@ -38,7 +37,7 @@ public final class RetryBudget {
     }
 
     /** Refunds a token that was reserved for a retry that will not happen. */
-    public synchronized void giveBack() {
+    public synchronized void refund() {
         tokens = Math.min(CAPACITY, tokens + 1);
     }
 }

@@ -40,7 +40,7 @@ public final class BearerToken {
     }
 
     /** Creates a token from a file, which must already contain a token. */
-    public static BearerToken in(Path file) {
+    public static BearerToken fromFile(Path file) {
         return new BearerToken(new TokenFile(file), true);
     }
 
@@ -50,14 +50,14 @@ public final class BearerToken {
     }
 
     /** Returns the interceptor that adds the token to calls to the given node. */
-    ClientInterceptor to(NodeAddress node) {
-        return new ToNode(node.isLoopback());
+    ClientInterceptor interceptorFor(NodeAddress node) {
+        return new NodeCredentials(node.isLoopback());
     }
 
     private void apply(CallCredentials.MetadataApplier call) {
         Optional<String> token;
         try {
-            token = TokenText.findIn(source.get());
+            token = TokenExtractor.findIn(source.get());
         } catch (RuntimeException e) {
             // Omit the exception's message, which may contain the token.
             call.fail(Status.UNAUTHENTICATED.withDescription(
@@ -77,10 +77,10 @@ public final class BearerToken {
         call.apply(headers);
     }
 
-    private final class ToNode extends CallCredentials implements ClientInterceptor {
+    private final class NodeCredentials extends CallCredentials implements ClientInterceptor {
         private final boolean namedLoopback;
 
-        ToNode(boolean namedLoopback) {
+        NodeCredentials(boolean namedLoopback) {
             this.namedLoopback = namedLoopback;
         }
 
@@ -91,7 +91,7 @@ public final class BearerToken {
 
         @Override
         public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
-            if (request.getSecurityLevel() != SecurityLevel.PRIVACY_AND_INTEGRITY && !staysHere(request)) {
+            if (request.getSecurityLevel() != SecurityLevel.PRIVACY_AND_INTEGRITY && !isLocalConnection(request)) {
                 call.fail(Status.UNAVAILABLE.withCause(
                         new TlsFailure("a token requires TLS, except to localhost: nothing was sent", true)));
             } else if (blocks) {
@@ -104,7 +104,7 @@ public final class BearerToken {
         /**
          * Returns true if both the host name and the socket are loopback. The socket alone could lead to a local proxy for a remote host.
          */
-        private boolean staysHere(RequestInfo request) {
+        private boolean isLocalConnection(RequestInfo request) {
             return namedLoopback
                     && request.getTransportAttrs().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
                             instanceof InetSocketAddress peer

@@ -1,6 +1,6 @@
 package io.serviceregistry.client.internal.channel;
 
-import io.serviceregistry.client.internal.call.RegistryCalls;
+import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.member.MemberSource;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.ListMembersResponse;
@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 /** Lists cluster members and identifies nodes over gRPC. Thread-safe. */
 public final class GrpcMemberSource implements MemberSource {
 
-    private static final long GREETING_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long IDENTIFY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final RegistryCalls calls;
-    private final NodeChannels channels;
+    private final RegistryRpcs calls;
+    private final NodeChannelPool channels;
     private final Executor blocking;
 
     /** Creates a source that resolves host names on the {@code blocking} executor. */
-    public GrpcMemberSource(RegistryCalls calls, NodeChannels channels, Executor blocking) {
+    public GrpcMemberSource(RegistryRpcs calls, NodeChannelPool channels, Executor blocking) {
         this.calls = calls;
         this.channels = channels;
         this.blocking = blocking;
@@ -36,14 +36,14 @@ public final class GrpcMemberSource implements MemberSource {
     }
 
     @Override
-    public CompletableFuture<ResponseHeader> greet(String address) {
+    public CompletableFuture<ResponseHeader> identify(String address) {
         try {
             return CompletableFuture.runAsync(() -> requireResolvable(address), blocking)
                     .thenCompose(unused -> channels.send(
                             address,
                             AdminServiceGrpc.getStatusMethod(),
                             StatusRequest.getDefaultInstance(),
-                            GREETING_NANOS))
+                            IDENTIFY_TIMEOUT_NANOS))
                     .thenApply(StatusResponse::getHeader);
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e); // the client is closed, or no thread is available
@@ -51,8 +51,8 @@ public final class GrpcMemberSource implements MemberSource {
     }
 
     @Override
-    public void keepOnly(Collection<String> addresses) {
-        channels.giveUpExcept(addresses);
+    public void retainConnections(Collection<String> addresses) {
+        channels.closeAllExcept(addresses);
     }
 
     /** Throws if the host cannot be resolved. With a channel to such a host, gRPC would log warnings for as long as the channel exists. */

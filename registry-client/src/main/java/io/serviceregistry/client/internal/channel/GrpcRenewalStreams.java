@@ -14,11 +14,11 @@ import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallKind;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
-import io.serviceregistry.client.internal.call.Scheduler;
-import io.serviceregistry.client.internal.call.StatusMapper;
-import io.serviceregistry.client.internal.lease.LeaseKeeper;
+import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
-import io.serviceregistry.client.internal.model.AnswerMapper;
+import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
@@ -48,23 +48,24 @@ public final class GrpcRenewalStreams implements RenewalStreams {
 
     private static final Logger log = LoggerFactory.getLogger(GrpcRenewalStreams.class);
 
-    private final NodeChannels channels;
-    private final Scheduler scheduler;
+    private final NodeChannelPool channels;
+    private final SerialScheduler scheduler;
     private final BiConsumer<String, ResponseHeader> headers;
     private final Map<String, NodeStream> streams = new HashMap<>();
-    private final Set<ManagedChannel> followed = new HashSet<>();
-    private @Nullable LeaseKeeper keeper;
+    private final Set<ManagedChannel> monitored = new HashSet<>();
+    private @Nullable LeaseRenewer renewer;
 
     /** Creates streams over {@code channels}. {@code headers} receives the node address and the header of every response. */
-    public GrpcRenewalStreams(NodeChannels channels, Scheduler scheduler, BiConsumer<String, ResponseHeader> headers) {
+    public GrpcRenewalStreams(
+            NodeChannelPool channels, SerialScheduler scheduler, BiConsumer<String, ResponseHeader> headers) {
         this.channels = channels;
         this.scheduler = scheduler;
         this.headers = headers;
     }
 
     /** Sets the receiver of renewal results. Must be called once, before anything is sent. */
-    public void deliverTo(LeaseKeeper keeper) {
-        this.keeper = keeper;
+    public void deliverTo(LeaseRenewer renewer) {
+        this.renewer = renewer;
     }
 
     @Override
@@ -101,35 +102,35 @@ public final class GrpcRenewalStreams implements RenewalStreams {
      * Detects a GOAWAY, which gRPC exposes only as the channel leaving READY while its streams continue. Registers one listener per
      * channel, because gRPC retains listeners until the state changes.
      */
-    private void follow(String node, ManagedChannel channel) {
-        if (followed.add(channel)) {
+    private void watchForGoAway(String node, ManagedChannel channel) {
+        if (monitored.add(channel)) {
             channel.notifyWhenStateChanged(
                     ConnectivityState.READY, () -> scheduler.execute(() -> retire(node, channel)));
         }
     }
 
     private void retire(String node, ManagedChannel channel) {
-        followed.remove(channel);
+        monitored.remove(channel);
         NodeStream stream = streams.get(node);
-        if (stream != null && stream.answered) {
+        if (stream != null && stream.hasResponse) {
             stream.retired = true;
             channel.getState(true); // starts a new connection
         }
     }
 
-    private static boolean isRenewal(KeepAliveResponse answer) {
-        return answer.getError() == ErrorReason.ERROR_REASON_UNSPECIFIED && answer.hasHeader();
+    private static boolean isRenewal(KeepAliveResponse response) {
+        return response.getError() == ErrorReason.ERROR_REASON_UNSPECIFIED && response.hasHeader();
     }
 
     private final class NodeStream implements ClientResponseObserver<KeepAliveRequest, KeepAliveResponse> {
         private final String node;
         private final ManagedChannel channel;
         private @Nullable ClientCallStreamObserver<KeepAliveRequest> requests;
-        private final Set<Long> unanswered = new LinkedHashSet<>();
+        private final Set<Long> pendingIds = new LinkedHashSet<>();
         private @Nullable NodeStream successor; // has not renewed successfully yet
-        private boolean answered;
+        private boolean hasResponse;
         private boolean retired; // its connection accepts no new streams
-        private boolean succeeded; // sends no more requests, but late responses still count
+        private boolean replaced; // sends no more requests, but late responses still count
 
         NodeStream(String node, ManagedChannel channel) {
             this.node = node;
@@ -142,7 +143,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         }
 
         void send(KeepAliveRequest request) {
-            unanswered.add(request.getCorrelationId());
+            pendingIds.add(request.getCorrelationId());
             Objects.requireNonNull(requests).onNext(request);
             if (retired && successor == null) {
                 successor = open(node);
@@ -171,21 +172,21 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         }
 
         @Override
-        public void onNext(KeepAliveResponse answer) {
+        public void onNext(KeepAliveResponse response) {
             scheduler.execute(() -> {
-                unanswered.remove(answer.getCorrelationId());
+                pendingIds.remove(response.getCorrelationId());
                 NodeStream former = predecessor();
-                if (former != null && isRenewal(answer)) {
+                if (former != null && isRenewal(response)) {
                     streams.put(node, this);
-                    former.succeeded = true;
+                    former.replaced = true;
                     Objects.requireNonNull(former.requests).onCompleted();
                 }
-                if (streams.get(node) == this && !answered) {
-                    answered = true;
-                    follow(node, channel);
+                if (streams.get(node) == this && !hasResponse) {
+                    hasResponse = true;
+                    watchForGoAway(node, channel);
                 }
-                if ((succeeded || streams.get(node) == this) && keeper != null) {
-                    deliver(keeper, answer);
+                if ((replaced || streams.get(node) == this) && renewer != null) {
+                    deliver(renewer, response);
                 }
             });
         }
@@ -196,20 +197,20 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                 NodeStream former = predecessor();
                 if (former != null) {
                     former.successor = null; // the next renewal opens another successor
-                } else if (succeeded && keeper != null) {
-                    for (long correlationId : unanswered) {
-                        keeper.refused(node, correlationId); // or its timeout would reset the successor
+                } else if (replaced && renewer != null) {
+                    for (long correlationId : pendingIds) {
+                        renewer.onRejected(node, correlationId); // or its timeout would reset the successor
                     }
-                } else if (streams.remove(node, this) && keeper != null) {
+                } else if (streams.remove(node, this) && renewer != null) {
                     dropSuccessor();
                     log.debug("The renewal stream to {} broke: {}", node, error.toString());
                     AttemptFailure failure =
                             new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true);
-                    if (StatusMapper.toException(failure, CallKind.READ, "KeepAlive at " + node)
-                            instanceof AccessRefusedException refusal) {
-                        keeper.denied(node, refusal);
+                    if (GrpcExceptionMapper.toException(failure, CallKind.READ, "KeepAlive at " + node)
+                            instanceof AccessRefusedException denial) {
+                        renewer.onAccessDenied(node, denial);
                     } else {
-                        keeper.broken(node);
+                        renewer.onStreamBroken(node);
                     }
                 }
             });
@@ -220,23 +221,25 @@ public final class GrpcRenewalStreams implements RenewalStreams {
             onError(new IllegalStateException("the node closed the stream"));
         }
 
-        private void deliver(LeaseKeeper to, KeepAliveResponse answer) {
-            if (answer.hasHeader()) {
-                headers.accept(node, answer.getHeader());
+        private void deliver(LeaseRenewer to, KeepAliveResponse response) {
+            if (response.hasHeader()) {
+                headers.accept(node, response.getHeader());
             }
-            if (isRenewal(answer)) {
-                to.answered(
+            if (isRenewal(response)) {
+                to.onResponse(
                         node,
-                        answer.getCorrelationId(),
-                        ClusterIdentity.of(answer.getHeader()),
-                        AnswerMapper.outcomes(answer.getExceptionsList()));
-            } else if (answer.getError() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
-                to.denied(node, answer.getCorrelationId(), StatusMapper.renewalRefused(node, UNAUTHENTICATED));
-            } else if (answer.getError() == ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
-                to.denied(node, answer.getCorrelationId(), StatusMapper.renewalRefused(node, PERMISSION_DENIED));
+                        response.getCorrelationId(),
+                        ClusterIdentity.of(response.getHeader()),
+                        ClientResponseMapper.outcomes(response.getExceptionsList()));
+            } else if (response.getError() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
+                to.onAccessDenied(
+                        node, response.getCorrelationId(), GrpcExceptionMapper.renewalDenied(node, UNAUTHENTICATED));
+            } else if (response.getError() == ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
+                to.onAccessDenied(
+                        node, response.getCorrelationId(), GrpcExceptionMapper.renewalDenied(node, PERMISSION_DENIED));
             } else {
-                log.debug("{} did not renew: {}", node, answer.getError());
-                to.refused(node, answer.getCorrelationId());
+                log.debug("{} did not renew: {}", node, response.getError());
+                to.onRejected(node, response.getCorrelationId());
             }
         }
     }

@@ -6,8 +6,8 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.Scheduler;
-import io.serviceregistry.client.internal.channel.WatchConnections.Connection;
+import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.channel.WatchConnectionPool.Connection;
 import io.serviceregistry.client.internal.watch.WatchStreams;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -22,21 +22,21 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcWatchStreams implements WatchStreams {
 
     /** Time after which a connection that has not started a stream is considered full. A false positive costs one extra connection. */
-    private static final long HELD_BACK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long QUEUED_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final WatchConnections connections;
-    private final Scheduler scheduler;
+    private final WatchConnectionPool connections;
+    private final SerialScheduler scheduler;
 
     /** Creates streams that use dedicated connections. */
-    public GrpcWatchStreams(NodeChannels channels, Scheduler scheduler) {
-        this.connections = new WatchConnections(channels);
+    public GrpcWatchStreams(NodeChannelPool channels, SerialScheduler scheduler) {
+        this.connections = new WatchConnectionPool(channels);
         this.scheduler = scheduler;
     }
 
     @Override
     public Stream open(String node, WatchRequest request, Reader reader) {
         NodeStream stream = new NodeStream(node, request, reader);
-        stream.begin();
+        stream.connect();
         return stream;
     }
 
@@ -45,7 +45,7 @@ public final class GrpcWatchStreams implements WatchStreams {
         private final String node;
         private final WatchRequest request;
         private final Reader reader;
-        private @Nullable Exchange current; // null once the stream is closed
+        private @Nullable WatchCall current; // null once the stream is closed
 
         NodeStream(String node, WatchRequest request, Reader reader) {
             this.node = node;
@@ -53,10 +53,10 @@ public final class GrpcWatchStreams implements WatchStreams {
             this.reader = reader;
         }
 
-        void begin() {
+        void connect() {
             Connection connection;
             try {
-                connection = connections.place(node);
+                connection = connections.acquireSlot(node);
             } catch (IllegalArgumentException e) {
                 fail(Status.UNAVAILABLE.withDescription("no connection: " + e.getMessage()));
                 return;
@@ -65,57 +65,57 @@ public final class GrpcWatchStreams implements WatchStreams {
                 fail(Status.CANCELLED.withDescription("client closed"));
                 return;
             }
-            Exchange exchange = new Exchange(this, connection);
-            current = exchange;
+            WatchCall watchCall = new WatchCall(this, connection);
+            current = watchCall;
             ClientCalls.asyncServerStreamingCall(
                     connection
                             .channel()
                             .newCall(
                                     DiscoveryServiceGrpc.getWatchMethod(),
-                                    CallOptions.DEFAULT.withStreamTracerFactory(exchange.trace)),
+                                    CallOptions.DEFAULT.withStreamTracerFactory(watchCall.trace)),
                     request,
-                    exchange);
-            lookAfter(exchange);
+                    watchCall);
+            scheduleQueueCheck(watchCall);
         }
 
-        private void lookAfter(Exchange exchange) {
-            scheduler.schedule(HELD_BACK_NANOS, () -> {
-                if (current != exchange || exchange.trace.isSent()) {
+        private void scheduleQueueCheck(WatchCall watchCall) {
+            scheduler.schedule(QUEUED_TIMEOUT_NANOS, () -> {
+                if (current != watchCall || watchCall.trace.isSent()) {
                     return;
                 }
-                if (exchange.trace.isHeldBack()) {
-                    exchange.connection.isFull();
-                    exchange.cancel("the connection is at its stream limit");
-                    begin();
+                if (watchCall.trace.isQueued()) {
+                    watchCall.connection.markFull();
+                    watchCall.cancel("the connection is at its stream limit");
+                    connect();
                 } else {
-                    lookAfter(exchange); // still connecting
+                    scheduleQueueCheck(watchCall); // still connecting
                 }
             });
         }
 
         private void fail(Status status) {
-            scheduler.execute(() -> reader.broken(new AttemptFailure(status, null, false)));
+            scheduler.execute(() -> reader.onWatchFailure(new AttemptFailure(status, null, false)));
         }
 
         @Override
         public void cancel() {
-            Exchange exchange = current;
-            if (exchange != null) {
+            WatchCall watchCall = current;
+            if (watchCall != null) {
                 current = null;
-                exchange.connection.giveBack();
-                exchange.cancel("cancelled by the client");
+                watchCall.connection.releaseSlot();
+                watchCall.cancel("cancelled by the client");
             }
         }
     }
 
     /** One gRPC call of a watch stream on one connection. Its events are dropped unless it is the stream's current call. */
-    private final class Exchange implements ClientResponseObserver<WatchRequest, WatchResponse> {
+    private final class WatchCall implements ClientResponseObserver<WatchRequest, WatchResponse> {
         private final NodeStream stream;
         private final Connection connection;
-        private final StreamTrace trace = new StreamTrace();
+        private final StreamProgressTracer trace = new StreamProgressTracer();
         private @Nullable ClientCallStreamObserver<WatchRequest> call;
 
-        Exchange(NodeStream stream, Connection connection) {
+        WatchCall(NodeStream stream, Connection connection) {
             this.stream = stream;
             this.connection = connection;
         }
@@ -136,7 +136,7 @@ public final class GrpcWatchStreams implements WatchStreams {
         public void onNext(WatchResponse response) {
             scheduler.execute(() -> {
                 if (stream.current == this) {
-                    stream.reader.received(response);
+                    stream.reader.onWatchResponse(response);
                     if (call != null) {
                         call.request(1);
                     }
@@ -149,8 +149,8 @@ public final class GrpcWatchStreams implements WatchStreams {
             scheduler.execute(() -> {
                 if (stream.current == this) {
                     stream.current = null;
-                    connection.giveBack();
-                    stream.reader.broken(
+                    connection.releaseSlot();
+                    stream.reader.onWatchFailure(
                             new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true));
                 }
             });

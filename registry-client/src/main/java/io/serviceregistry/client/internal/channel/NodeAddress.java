@@ -39,14 +39,14 @@ public record NodeAddress(String host, int port) {
     }
 
     /** Returns the host as it appears in a certificate: without an IPv6 zone id or a trailing dot. */
-    String certifiedHost() {
+    String tlsHost() {
         return hostWithoutZone().replaceFirst("\\.$", "");
     }
 
     /** Returns true if the host is localhost or a loopback address. Performs no DNS lookup. */
     boolean isLoopback() {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(hostWithoutZone());
-        return literal == null ? certifiedHost().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
+        return literal == null ? tlsHost().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
     }
 
     private String hostWithoutZone() {

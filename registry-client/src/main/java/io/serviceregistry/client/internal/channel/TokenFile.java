@@ -1,6 +1,6 @@
 package io.serviceregistry.client.internal.channel;
 
-import io.serviceregistry.client.internal.tls.AsciiFile;
+import io.serviceregistry.client.internal.tls.CredentialFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,7 +20,7 @@ final class TokenFile implements Supplier<String> {
     private final boolean mayChange; // false for a pipe, which is read only once
     private final AtomicBoolean reading = new AtomicBoolean();
     private volatile String token;
-    private boolean complained; // guarded by reading
+    private boolean warned; // guarded by reading
 
     TokenFile(Path file) {
         if (file.toString().matches("(?s).*(reg_.+_[0-9a-f]{64}|eyJ[\\w-]+\\.eyJ).*") && !Files.exists(file)) {
@@ -37,12 +37,12 @@ final class TokenFile implements Supplier<String> {
         if (mayChange && reading.compareAndSet(false, true)) {
             try {
                 token = read(file);
-                complained = false;
+                warned = false;
             } catch (IllegalArgumentException e) {
-                if (!complained) {
+                if (!warned) {
                     log.warn("{}; keeping the previous token", e.getMessage());
                 }
-                complained = true;
+                warned = true;
             } finally {
                 reading.set(false);
             }
@@ -51,8 +51,9 @@ final class TokenFile implements Supplier<String> {
     }
 
     private static String read(Path path) {
-        AsciiFile file = new AsciiFile("token file", path, "a token, and nothing else");
-        return TokenText.findIn(file.text())
-                .orElseThrow(() -> file.wrong("is empty, or more than one word, or JSON without a single field token"));
+        CredentialFile file = new CredentialFile("token file", path, "a token, and nothing else");
+        return TokenExtractor.findIn(file.text())
+                .orElseThrow(
+                        () -> file.invalid("is empty, or more than one word, or JSON without a single field token"));
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * Sends lease renewals over one stream per node. Implemented over gRPC, and by a scripted fake in tests.
  *
- * <p>Called on the scheduler's thread. Results are delivered to {@link LeaseKeeper#answered} and {@link LeaseKeeper#broken} on the same
+ * <p>Called on the scheduler's thread. Results are delivered to {@link LeaseRenewer#onResponse} and {@link LeaseRenewer#onStreamBroken} on the same
  * thread, but never before the call that caused them has returned.
  */
 public interface RenewalStreams {

@@ -1,9 +1,9 @@
 package io.serviceregistry.client.internal.member;
 
 import io.serviceregistry.client.internal.call.ClusterIdentity;
-import io.serviceregistry.client.internal.call.EndlessLoop;
 import io.serviceregistry.client.internal.call.NodeSelector;
-import io.serviceregistry.client.internal.call.Scheduler;
+import io.serviceregistry.client.internal.call.RecoveringScheduler;
+import io.serviceregistry.client.internal.call.SerialScheduler;
 import io.serviceregistry.proto.v1.ListMembersResponse;
 import io.serviceregistry.proto.v1.Member;
 import io.serviceregistry.proto.v1.ResponseHeader;
@@ -30,34 +30,34 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Runs on the scheduler's thread and never blocks.
  */
-public final class MemberDiscovery implements NodeSelector.Witness {
+public final class MemberDiscovery implements NodeSelector.HealthListener {
 
     /** Minimum polling interval. Long enough that ten thousand clients put little load on the cluster. */
-    static final long SHORTEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     /** Minimum of the random delay before the first poll and after a failure, which keeps a failed node's clients from polling at once. */
-    static final long SHORTEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long MIN_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    static final long MAX_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long OLDER_COUNTS_AFTER_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long ACCEPT_OLDER_AFTER_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final int MAX_MEMBERS = 64; // bounds the members taken from a response
 
     private static final Logger log = LoggerFactory.getLogger(MemberDiscovery.class);
 
-    private final KnownAddresses known;
+    private final KnownNodeAddresses known;
     private final NodeSelector selector;
     private final MemberSource source;
-    private final EndlessLoop loop;
+    private final RecoveringScheduler loop;
     private final RandomGenerator random;
-    private final Set<String> toldUnreachable = new HashSet<>();
-    private volatile boolean begun;
-    private boolean underWay;
+    private final Set<String> loggedUnreachable = new HashSet<>();
+    private volatile boolean started;
+    private boolean polling;
     private long plan; // id of the scheduled poll; polls with older ids are ignored
     private long plannedNanos;
-    private long lookedNanos;
+    private long lastPollNanos;
     private @Nullable ResponseHeader newest;
     private long newestNanos;
 
@@ -66,105 +66,105 @@ public final class MemberDiscovery implements NodeSelector.Witness {
             List<String> configured,
             NodeSelector selector,
             MemberSource source,
-            Scheduler scheduler,
+            SerialScheduler scheduler,
             RandomGenerator random) {
-        this.known = new KnownAddresses(configured);
+        this.known = new KnownNodeAddresses(configured);
         this.selector = selector;
         this.source = source;
-        this.loop = new EndlessLoop(scheduler, this::done);
+        this.loop = new RecoveringScheduler(scheduler, this::finishPoll);
         this.random = random;
     }
 
     @Override
-    public void answered() {
-        if (!begun) {
+    public void onNodeResponse() {
+        if (!started) {
             loop.execute(() -> {
-                if (!begun) {
-                    begun = true; // set first: recovery retries any failure from here on
-                    lookIn(between(SHORTEST_WAIT_NANOS, LONGEST_WAIT_NANOS));
+                if (!started) {
+                    started = true; // set first: recovery retries any failure from here on
+                    schedulePoll(between(MIN_DELAY_NANOS, MAX_DELAY_NANOS));
                 }
             });
         }
     }
 
     @Override
-    public void failed() {
-        if (begun) {
-            loop.execute(this::lookSooner);
+    public void onNodeFailure() {
+        if (started) {
+            loop.execute(this::pollSooner);
         }
     }
 
-    private void lookSooner() {
+    private void pollSooner() {
         long now = loop.nowNanos();
-        if (underWay || plannedNanos - now <= LONGEST_WAIT_NANOS) {
+        if (polling || plannedNanos - now <= MAX_DELAY_NANOS) {
             return;
         }
-        long rested = Math.max(0, lookedNanos + LONGEST_WAIT_NANOS - now);
-        lookIn(Math.max(rested, between(SHORTEST_WAIT_NANOS, LONGEST_WAIT_NANOS)));
+        long cooldown = Math.max(0, lastPollNanos + MAX_DELAY_NANOS - now);
+        schedulePoll(Math.max(cooldown, between(MIN_DELAY_NANOS, MAX_DELAY_NANOS)));
     }
 
-    private void lookIn(long delayNanos) {
+    private void schedulePoll(long delayNanos) {
         plannedNanos = loop.nowNanos() + delayNanos;
         long mine = ++plan;
         loop.schedule(delayNanos, () -> {
             if (plan == mine) {
-                look();
+                poll();
             }
         });
     }
 
-    private void look() {
-        underWay = true;
-        lookedNanos = loop.nowNanos();
+    private void poll() {
+        polling = true;
+        lastPollNanos = loop.nowNanos();
         CompletableFuture<?> unused = source.members()
-                .whenComplete((answer, failure) -> loop.execute(() -> {
+                .whenComplete((response, failure) -> loop.execute(() -> {
                     if (failure != null) {
                         log.debug("Failed to list the cluster members: {}", failure.getMessage());
-                        done();
-                    } else if (isNews(answer)) {
-                        take(answer);
+                        finishPoll();
+                    } else if (isAcceptable(response)) {
+                        applyMembers(response);
                     } else {
-                        done();
+                        finishPoll();
                     }
                 }));
     }
 
-    private void done() {
-        underWay = false;
-        lookIn(between(SHORTEST_PAUSE_NANOS, LONGEST_PAUSE_NANOS));
+    private void finishPoll() {
+        polling = false;
+        schedulePoll(between(MIN_INTERVAL_NANOS, MAX_INTERVAL_NANOS));
     }
 
-    private boolean isNews(ListMembersResponse answer) {
+    private boolean isAcceptable(ListMembersResponse response) {
         ResponseHeader before = newest;
         boolean older = before != null
-                && ClusterIdentity.of(answer.getHeader()).continues(ClusterIdentity.of(before))
-                && answer.getHeader().getLogIndex() < before.getLogIndex()
-                && loop.nowNanos() - newestNanos < OLDER_COUNTS_AFTER_NANOS;
-        return !older && answer.getMembersCount() > 0;
+                && ClusterIdentity.of(response.getHeader()).continues(ClusterIdentity.of(before))
+                && response.getHeader().getLogIndex() < before.getLogIndex()
+                && loop.nowNanos() - newestNanos < ACCEPT_OLDER_AFTER_NANOS;
+        return !older && response.getMembersCount() > 0;
     }
 
-    private void take(ListMembersResponse answer) {
-        newest = answer.getHeader();
+    private void applyMembers(ListMembersResponse response) {
+        newest = response.getHeader();
         newestNanos = loop.nowNanos();
         Map<String, String> members = new LinkedHashMap<>();
-        for (Member member : answer.getMembersList()) {
+        for (Member member : response.getMembersList()) {
             if (members.size() < MAX_MEMBERS && !member.getGrpcAddress().isEmpty()) {
                 members.put(member.getNodeId(), member.getGrpcAddress());
             }
         }
         known.members(members);
-        toldUnreachable.retainAll(members.values());
+        loggedUnreachable.retainAll(members.values());
         // Identify the configured addresses first, so that the advertised addresses of the nodes they reach need not be
         // tried.
-        greet(known.doubtful(), () -> greet(known.unmet(), this::use));
+        identifyAll(known.unconfirmedConfigured(), () -> identifyAll(known.unverifiedMembers(), this::updateRing));
     }
 
     /** Requests the node id from each address, and runs {@code next} once all have responded or failed. */
-    private void greet(List<String> addresses, Runnable next) {
+    private void identifyAll(List<String> addresses, Runnable next) {
         List<CompletableFuture<?>> all = new ArrayList<>();
         for (String address : addresses) {
-            all.add(source.greet(address).handle((header, failure) -> {
-                loop.execute(() -> met(address, header, failure));
+            all.add(source.identify(address).handle((header, failure) -> {
+                loop.execute(() -> onIdentified(address, header, failure));
                 return null;
             }));
         }
@@ -172,14 +172,14 @@ public final class MemberDiscovery implements NodeSelector.Witness {
                 .thenRun(() -> loop.execute(next));
     }
 
-    private void met(String address, @Nullable ResponseHeader header, @Nullable Throwable failure) {
+    private void onIdentified(String address, @Nullable ResponseHeader header, @Nullable Throwable failure) {
         String expected = known.memberAt(address);
         if (header != null
                 && isOfCluster(header)
                 && (expected.isEmpty() || header.getNodeId().equals(expected))) {
-            known.met(address, header.getNodeId());
-            toldUnreachable.remove(address);
-        } else if (!expected.isEmpty() && toldUnreachable.add(address)) {
+            known.verified(address, header.getNodeId());
+            loggedUnreachable.remove(address);
+        } else if (!expected.isEmpty() && loggedUnreachable.add(address)) {
             log.info(
                     "Member {} is unreachable at its advertised client address {}: {}",
                     expected,
@@ -192,18 +192,18 @@ public final class MemberDiscovery implements NodeSelector.Witness {
         return newest != null && header.getClusterId().equals(newest.getClusterId());
     }
 
-    private void use() {
+    private void updateRing() {
         List<String> before = selector.ring();
         List<String> ring = known.ring(before, random);
         if (!ring.equals(before)) {
             log.info("Updated the node addresses to {}", ring);
-            selector.change(ring);
+            selector.setRing(ring);
         }
-        Set<String> kept = new HashSet<>(ring);
+        Set<String> needed = new HashSet<>(ring);
         Optional<String> leader = selector.leader();
-        leader.ifPresent(kept::add);
-        source.keepOnly(kept);
-        done();
+        leader.ifPresent(needed::add);
+        source.retainConnections(needed);
+        finishPoll();
     }
 
     private long between(long shortest, long longest) {

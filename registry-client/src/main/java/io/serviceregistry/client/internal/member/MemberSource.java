@@ -12,8 +12,8 @@ public interface MemberSource {
     CompletableFuture<ListMembersResponse> members();
 
     /** Returns a response header from the node at an address. Fails if the host cannot be resolved or the node does not respond in time. */
-    CompletableFuture<ResponseHeader> greet(String address);
+    CompletableFuture<ResponseHeader> identify(String address);
 
     /** Releases the connections to nodes other than these. Calls in flight on them may finish. */
-    void keepOnly(Collection<String> addresses);
+    void retainConnections(Collection<String> addresses);
 }

@@ -8,8 +8,8 @@ public final class TlsFailure extends SSLException {
 
     private final boolean certain;
 
-    public TlsFailure(String words, boolean certain) {
-        super(words);
+    public TlsFailure(String message, boolean certain) {
+        super(message);
         this.certain = certain;
     }
 

@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 public final class SharedWatchStreams implements WatchStreams {
 
     /** Identifies watches that can share a stream: the node, and the request without its resume point and read options. */
-    private record Subject(String node, WatchRequest asked) {}
+    private record StreamKey(String node, WatchRequest query) {}
 
     private final WatchStreams streams;
-    private final Map<Subject, List<Shared>> bySubject = new HashMap<>();
+    private final Map<StreamKey, List<SharedStream>> byKey = new HashMap<>();
 
     public SharedWatchStreams(WatchStreams streams) {
         this.streams = streams;
@@ -34,72 +34,72 @@ public final class SharedWatchStreams implements WatchStreams {
 
     @Override
     public Stream open(String node, WatchRequest request, Reader reader) {
-        Subject subject =
-                new Subject(node, request.toBuilder().clearResume().clearRead().build());
-        Shared shared = new Shared(subject, request);
-        Seat seat = new Seat(shared, reader);
-        shared.seats.add(seat);
+        StreamKey key = new StreamKey(
+                node, request.toBuilder().clearResume().clearRead().build());
+        SharedStream shared = new SharedStream(key, request);
+        Subscriber subscriber = new Subscriber(shared, reader);
+        shared.subscribers.add(subscriber);
         shared.stream = streams.open(node, request, shared);
-        bySubject.computeIfAbsent(subject, unused -> new ArrayList<>()).add(shared);
-        return seat;
+        byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(shared);
+        return subscriber;
     }
 
     /** One reader's subscription to the shared stream that currently serves it. */
-    private static final class Seat implements Stream {
-        private Shared shared;
+    private static final class Subscriber implements Stream {
+        private SharedStream shared;
         private final Reader reader;
 
-        Seat(Shared shared, Reader reader) {
+        Subscriber(SharedStream shared, Reader reader) {
             this.shared = shared;
             this.reader = reader;
         }
 
         @Override
         public void cancel() {
-            shared.leave(this);
+            shared.unsubscribe(this);
         }
     }
 
     /** One underlying watch stream, its readers, and the revision that they all have reached. */
-    private final class Shared implements Reader {
-        private final Subject subject;
-        private final List<Seat> seats = new ArrayList<>();
+    private final class SharedStream implements Reader {
+        private final StreamKey key;
+        private final List<Subscriber> subscribers = new ArrayList<>();
         private Stream stream = () -> {};
         private ClusterIdentity cluster;
         private long revision; // all matching changes up to this revision were delivered
-        private boolean whole; // false in the middle of a multi-part snapshot or change
+        private boolean complete; // false in the middle of a multi-part snapshot or change
 
-        Shared(Subject subject, WatchRequest request) {
-            this.subject = subject;
+        SharedStream(StreamKey key, WatchRequest request) {
+            this.key = key;
             this.cluster = new ClusterIdentity(
                     request.getResume().getClusterId(), request.getResume().getFoundingId());
             this.revision = request.getResume().getRevision();
-            this.whole = request.hasResume();
+            this.complete = request.hasResume();
         }
 
         @Override
-        public void received(WatchResponse response) {
+        public void onWatchResponse(WatchResponse response) {
             switch (response.getContentCase()) {
                 case SYNCED -> {
                     cluster = ClusterIdentity.of(response.getSynced().getHeader());
                     revision = response.getSynced().getHeader().getRevision();
-                    whole = true;
+                    complete = true;
                 }
                 case CHANGES -> {
-                    joinedBy(response.getChanges().getFromRevision());
+                    mergeStreamsUpTo(response.getChanges().getFromRevision());
                     revision = response.getChanges().getToRevision();
-                    whole = !response.getChanges().getContinues();
+                    complete = !response.getChanges().getContinues();
                 }
                 case BOOKMARK -> {
-                    joinedBy(response.getBookmark().getRevision());
+                    mergeStreamsUpTo(response.getBookmark().getRevision());
                     revision = Math.max(revision, response.getBookmark().getRevision());
                 }
-                case SNAPSHOT, RESYNC -> whole = false;
+                case SNAPSHOT, RESYNC -> complete = false;
                 case CONTENT_NOT_SET -> {} // content from a newer schema
             }
-            for (Seat seat : List.copyOf(seats)) {
-                if (seats.contains(seat)) { // a callback may have cancelled another reader
-                    seat.reader.received(response);
+            for (Subscriber subscriber : List.copyOf(subscribers)) {
+                if (subscribers.contains(subscriber)) { // a callback may have cancelled another reader
+                    subscriber.reader.onWatchResponse(response);
                 }
             }
         }
@@ -108,43 +108,43 @@ public final class SharedWatchStreams implements WatchStreams {
          * Merges the streams that are between this stream's revision and {@code upTo} into this one. No matching instance changed in that
          * range, so their readers have the same state.
          */
-        private void joinedBy(long upTo) {
+        private void mergeStreamsUpTo(long upTo) {
             // Never merge namespace-wide watches: streams with different tokens may see different services.
-            if (!whole || subject.asked().getServicesCount() == 0) {
+            if (!complete || key.query().getServicesCount() == 0) {
                 return;
             }
-            for (Shared other : List.copyOf(bySubject.getOrDefault(subject, List.of()))) {
+            for (SharedStream other : List.copyOf(byKey.getOrDefault(key, List.of()))) {
                 if (other != this
-                        && other.whole
+                        && other.complete
                         && other.cluster.equals(cluster)
                         && other.revision >= revision
                         && other.revision <= upTo) {
-                    other.seats.forEach(seat -> seat.shared = this);
-                    seats.addAll(other.seats);
-                    other.seats.clear();
-                    other.end();
+                    other.subscribers.forEach(subscriber -> subscriber.shared = this);
+                    subscribers.addAll(other.subscribers);
+                    other.subscribers.clear();
+                    other.unregister();
                     other.stream.cancel();
                 }
             }
         }
 
         @Override
-        public void broken(AttemptFailure failure) {
-            end();
-            List<Seat> all = List.copyOf(seats);
-            seats.clear();
-            all.forEach(seat -> seat.reader.broken(failure));
+        public void onWatchFailure(AttemptFailure failure) {
+            unregister();
+            List<Subscriber> all = List.copyOf(subscribers);
+            subscribers.clear();
+            all.forEach(subscriber -> subscriber.reader.onWatchFailure(failure));
         }
 
-        void leave(Seat seat) {
-            if (seats.remove(seat) && seats.isEmpty()) {
-                end();
+        void unsubscribe(Subscriber subscriber) {
+            if (subscribers.remove(subscriber) && subscribers.isEmpty()) {
+                unregister();
                 stream.cancel();
             }
         }
 
-        private void end() {
-            bySubject.computeIfPresent(subject, (unused, all) -> {
+        private void unregister() {
+            byKey.computeIfPresent(key, (unused, all) -> {
                 all.remove(this);
                 return all.isEmpty() ? null : all;
             });

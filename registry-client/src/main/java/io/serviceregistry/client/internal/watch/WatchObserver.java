@@ -6,10 +6,10 @@ import io.serviceregistry.client.WatchState;
 public interface WatchObserver {
 
     /** Called when a complete snapshot of the matching instances has arrived. */
-    void synced(WatchStep.Synced step);
+    void synced(WatchUpdate.Synced step);
 
     /** Called when matching instances have changed. */
-    void changed(WatchStep.Changed step);
+    void changed(WatchUpdate.Changed step);
 
     /** Returns true if the observer has no registry data yet, so that a snapshot of unknown age cannot replace newer data. */
     default boolean acceptsUnknownAge() {

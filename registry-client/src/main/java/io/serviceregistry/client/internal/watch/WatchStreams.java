@@ -9,10 +9,10 @@ public interface WatchStreams {
 
     /** Receives the events of one watch stream, on the scheduler's thread. */
     interface Reader {
-        void received(WatchResponse response);
+        void onWatchResponse(WatchResponse response);
 
         /** Called when the stream has closed, as its last event. Not called for a cancelled stream. */
-        void broken(AttemptFailure failure);
+        void onWatchFailure(AttemptFailure failure);
     }
 
     /** An open watch stream. */

@@ -1,5 +1,5 @@
 /**
- * Watches that survive stream failures. {@link KeptWatch} reconnects, {@link WatchedState} holds the received instances, and
+ * Watches that survive stream failures. {@link ReconnectingWatch} reconnects, {@link WatchResponseAssembler} holds the received instances, and
  * {@link WatchStreams} is the transport.
  */
 @NullMarked

@@ -2,7 +2,7 @@ package io.serviceregistry.client.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.client.testkit.Seeds;
+import io.serviceregistry.client.testkit.ClientTestSeeds;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.SplittableRandom;
@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 class BackoffTest {
 
     private final Backoff.Bounds bounds = new Backoff.Bounds(Duration.ofMillis(50), Duration.ofSeconds(1));
-    private final Backoff backoff = new Backoff(bounds, new SplittableRandom(Seeds.seed()));
+    private final Backoff backoff = new Backoff(bounds, new SplittableRandom(ClientTestSeeds.seed()));
 
     @Test
-    void boundDoublesUpToTheLongest() {
+    void boundDoublesUpToTheMaximum() {
         assertThat(LongStream.rangeClosed(1, 7).map(n -> backoff.boundNanos((int) n) / 1_000_000))
                 .containsExactly(50L, 100L, 200L, 400L, 800L, 1000L, 1000L);
     }
@@ -30,7 +30,7 @@ class BackoffTest {
     void jitterIsFull() {
         LongSummaryStatistics waits =
                 LongStream.range(0, 10_000).map(unused -> backoff.delayNanos(3)).summaryStatistics();
-        assertThat(waits.getMin()).as("seed %s", Seeds.seed()).isBetween(0L, 2_000_000L);
+        assertThat(waits.getMin()).as("seed %s", ClientTestSeeds.seed()).isBetween(0L, 2_000_000L);
         assertThat(waits.getMax()).isBetween(198_000_000L, 200_000_000L);
         assertThat(waits.getAverage()).isBetween(95e6, 105e6);
     }

@@ -20,7 +20,7 @@ class ClusterIdentityTest {
         "wiped and not founded yet,                 5,    1000, east, 0,    false",
     })
     void recognizesALeaseOfClusterEast(
-            String answeringIs, long leaseId, long grantingFounding, String cluster, long founding, boolean shared) {
+            String scenario, long leaseId, long grantingFounding, String cluster, long founding, boolean shared) {
         ClusterIdentity granting = new ClusterIdentity("east", grantingFounding);
 
         assertThat(new ClusterIdentity(cluster, founding).sharesLease(leaseId, granting))

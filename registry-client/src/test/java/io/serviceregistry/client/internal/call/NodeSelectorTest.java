@@ -2,8 +2,8 @@ package io.serviceregistry.client.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.client.testkit.Seeds;
-import io.serviceregistry.client.testkit.Wire;
+import io.serviceregistry.client.testkit.ClientTestSeeds;
+import io.serviceregistry.client.testkit.TestResponses;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +15,8 @@ class NodeSelectorTest {
 
     private static final Set<String> NONE = Set.of();
 
-    private final NodeSelector selector = new NodeSelector(List.of("a:1", "b:1", "c:1"), new Random(Seeds.seed()));
+    private final NodeSelector selector =
+            new NodeSelector(List.of("a:1", "b:1", "c:1"), new Random(ClientTestSeeds.seed()));
     private final String first = selector.ring().get(0);
     private final String second = selector.ring().get(1);
     private long now;
@@ -24,20 +25,20 @@ class NodeSelectorTest {
     void readsStickToOneNodeUntilItFails() {
         assertThat(pick(false, NONE)).isEqualTo(first);
         assertThat(pick(false, NONE)).isEqualTo(first);
-        selector.failed(first, now);
+        selector.markFailed(first, now);
         assertThat(pick(false, NONE)).isEqualTo(second);
         advance(Duration.ofHours(1));
         assertThat(pick(false, NONE)).as("stays on the working node").isEqualTo(second);
     }
 
     @Test
-    void whatBeginsGoesWhereRenewalsAreAnswered() {
-        selector.settle(second);
+    void prefersTheNodeThatRenewsLeases() {
+        selector.prefer(second);
         assertThat(pick(false, NONE)).isEqualTo(second);
-        selector.settle("not in the ring");
+        selector.prefer("not in the ring");
         assertThat(pick(false, NONE)).isEqualTo(second);
-        selector.failed(second, now);
-        selector.settle(second);
+        selector.markFailed(second, now);
+        selector.prefer(second);
         assertThat(pick(false, NONE)).as("a failed node still comes last").isNotEqualTo(second);
     }
 
@@ -51,53 +52,53 @@ class NodeSelectorTest {
     }
 
     @Test
-    void whatWasTriedComesLast() {
+    void triedNodesComeLast() {
         assertThat(pick(false, Set.of(first))).isEqualTo(second);
         assertThat(pick(false, Set.of(first, second))).isEqualTo(selector.ring().get(2));
     }
 
     @Test
-    void suspectNodesComeAfterTheOthersButBeforeNobody() {
-        selector.failed(second, now);
+    void failedNodesAreTheLastResort() {
+        selector.markFailed(second, now);
         assertThat(pick(false, Set.of(first))).isEqualTo(selector.ring().get(2));
-        selector.ring().forEach(node -> selector.failed(node, now));
+        selector.ring().forEach(node -> selector.markFailed(node, now));
         assertThat(selector.ring()).contains(pick(false, NONE));
     }
 
     @Test
-    void aSuspectIsTriedByOneAndByTheOthersOnceItAnswered() {
-        selector.learn(second, Wire.leader("n2", second, 10));
-        selector.failed(second, now);
+    void failedNodeGetsOneTrialAttemptUntilItResponds() {
+        selector.observeHeader(second, TestResponses.leader("n2", second, 10));
+        selector.markFailed(second, now);
         assertThat(pick(true, NONE)).isEqualTo(first);
         advance(Duration.ofMillis(501));
         assertThat(pick(true, NONE)).as("trial attempt").isEqualTo(second);
         assertThat(pick(true, NONE)).isEqualTo(first);
-        selector.answered(second);
+        selector.markHealthy(second);
         assertThat(pick(true, NONE)).isEqualTo(second);
     }
 
     @Test
-    void suspicionGrowsWithEachFailureAndEndsWithAnAnswer() {
-        selector.learn(second, Wire.leader("n2", second, 10));
+    void penaltyGrowsWithFailuresAndResetsOnAResponse() {
+        selector.observeHeader(second, TestResponses.leader("n2", second, 10));
         for (int i = 0; i < 20; i++) {
-            selector.failed(second, now);
+            selector.markFailed(second, now);
         }
         advance(Duration.ofMillis(9_999));
         assertThat(pick(true, NONE)).isEqualTo(first);
         advance(Duration.ofMillis(1));
         assertThat(pick(true, NONE)).isEqualTo(second);
-        selector.answered(second);
-        selector.failed(second, now);
+        selector.markHealthy(second);
+        selector.markFailed(second, now);
         advance(Duration.ofMillis(501));
         assertThat(pick(true, NONE)).isEqualTo(second);
     }
 
     @Test
-    void anotherRingKeepsTheNodeInUseWhileItIsInIt() {
-        selector.settle(second);
-        selector.change(List.of("d:1", first, second));
+    void keepsThePreferredNodeIfTheNewRingContainsIt() {
+        selector.prefer(second);
+        selector.setRing(List.of("d:1", first, second));
         assertThat(pick(false, NONE)).isEqualTo(second);
-        selector.change(List.of("d:1", first));
+        selector.setRing(List.of("d:1", first));
         assertThat(pick(false, NONE)).isEqualTo("d:1");
         assertThat(pick(false, Set.of("d:1", first))).as("never a removed node").isNotEqualTo(second);
     }

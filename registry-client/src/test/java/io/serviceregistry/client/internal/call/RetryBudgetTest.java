@@ -14,38 +14,38 @@ class RetryBudgetTest {
     @Test
     void aBurstOfFailuresIsRetriedAtOnce() {
         for (int i = 0; i < 100; i++) {
-            assertThat(budget.take(0)).isZero();
+            assertThat(budget.reserve(0)).isZero();
         }
     }
 
     @Test
     void afterTheBurstRetriesAreSpreadRatherThanForbidden() {
         for (int i = 0; i < 100; i++) {
-            budget.take(0);
+            budget.reserve(0);
         }
-        assertThat(budget.take(0)).isEqualTo(SECOND / 20);
-        assertThat(budget.take(0)).isEqualTo(SECOND / 10);
+        assertThat(budget.reserve(0)).isEqualTo(SECOND / 20);
+        assertThat(budget.reserve(0)).isEqualTo(SECOND / 10);
     }
 
     @Test
-    void timeFillsIt() {
+    void refillsOverTime() {
         for (int i = 0; i < 120; i++) {
-            budget.take(0);
+            budget.reserve(0);
         }
-        assertThat(budget.take(2 * SECOND)).isZero();
+        assertThat(budget.reserve(2 * SECOND)).isZero();
     }
 
     @Test
     void everyFifthCallPaysForARetry() {
         for (int i = 0; i < 100; i++) {
-            budget.take(0);
+            budget.reserve(0);
         }
         for (int i = 0; i < 50; i++) {
-            budget.called();
+            budget.onCallStarted();
         }
         for (int i = 0; i < 10; i++) {
-            assertThat(budget.take(0)).isZero();
+            assertThat(budget.reserve(0)).isZero();
         }
-        assertThat(budget.take(0)).isPositive();
+        assertThat(budget.reserve(0)).isPositive();
     }
 }

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 
 class BearerTokenTest {
     @Test
-    void inPlaintextNothingIsSentToAnotherHostThanLoopback() {
+    void sendsNoTokenInPlaintextToANonLoopbackHost() {
         try (ScriptedNode node = new ScriptedNode("n1");
-                NodeChannels channels = new NodeChannels(
+                NodeChannelPool channels = new NodeChannelPool(
                         List.of(),
                         Runnable::run,
                         null,
@@ -35,7 +35,7 @@ class BearerTokenTest {
     }
 
     @Test
-    void loopbackIsKnownWithoutALookUp() {
+    void detectsLoopbackWithoutALookup() {
         assertThat(Stream.of("LOCALHOST.:1", "127.0.0.2:1", "[::1]:1").map(NodeAddress::of))
                 .allMatch(NodeAddress::isLoopback);
         assertThat(Stream.of("localhost.test:1", "127.0.0.1.test:1", "10.0.0.1:1")

@@ -1,16 +1,16 @@
 package io.serviceregistry.client.internal.channel;
 
-import static io.serviceregistry.client.testkit.Patience.await;
+import static io.serviceregistry.client.testkit.LongAwait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
-import io.serviceregistry.client.internal.lease.LeaseKeeper;
+import io.serviceregistry.client.internal.lease.LeaseRenewer;
+import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.ManualScheduler;
-import io.serviceregistry.client.testkit.RecordingHolder;
+import io.serviceregistry.client.testkit.RecordingRenewalListener;
 import io.serviceregistry.client.testkit.ScriptedNode;
-import io.serviceregistry.client.testkit.Seeds;
 import io.serviceregistry.proto.v1.KeepAliveRequest;
 import java.time.Duration;
 import java.util.List;
@@ -35,16 +35,16 @@ class GrpcRenewalStreamsTest {
     private final ScriptedNode next = new ScriptedNode("n2");
     private final List<String> ring = List.of(node.address(), next.address());
     private final Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
-    private final NodeChannels channels = new NodeChannels(ring, callbacks::add, null, null);
+    private final NodeChannelPool channels = new NodeChannelPool(ring, callbacks::add, null, null);
     private final ManualScheduler scheduler = new ManualScheduler();
     private final GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (from, header) -> {});
-    private final LeaseKeeper keeper =
-            new LeaseKeeper(scheduler, streams, () -> ring, new SplittableRandom(Seeds.seed()));
-    private final RecordingHolder holder = new RecordingHolder(scheduler);
+    private final LeaseRenewer renewer =
+            new LeaseRenewer(scheduler, streams, () -> ring, new SplittableRandom(ClientTestSeeds.seed()));
+    private final RecordingRenewalListener listener = new RecordingRenewalListener(scheduler);
 
     @BeforeEach
     void connect() {
-        streams.deliverTo(keeper);
+        streams.deliverTo(renewer);
     }
 
     @AfterEach
@@ -55,17 +55,18 @@ class GrpcRenewalStreamsTest {
     }
 
     @Test
-    void whatAReplacedStreamLeavesUnansweredIsSentAgain() {
-        node.script(request ->
-                ((KeepAliveRequest) request).getLeaseIds(0) == 2 ? ScriptedNode.SILENCE : node.obey(request));
+    void resendsThePendingRenewalsOfAReplacedStream() {
+        node.script(request -> ((KeepAliveRequest) request).getLeaseIds(0) == 2
+                ? ScriptedNode.NO_RESPONSE
+                : node.defaultResponse(request));
         renew(1);
-        eventually(() -> assertThat(holder.renewed).containsExactly(1L));
+        eventually(() -> assertThat(listener.renewed).containsExactly(1L));
         renew(2);
 
-        retireTheConnection();
+        simulateGoAway();
         renew(3); // also sent on a successor stream, which takes over on its response
 
-        eventually(() -> assertThat(holder.renewed).containsExactlyInAnyOrder(1L, 2L, 3L));
+        eventually(() -> assertThat(listener.renewed).containsExactlyInAnyOrder(1L, 2L, 3L));
         assertThat(node.keepAliveStreams()).isEqualTo(2);
         assertThat(next.received(KeepAliveRequest.class))
                 .flatMap(KeepAliveRequest::getLeaseIdsList)
@@ -73,23 +74,23 @@ class GrpcRenewalStreamsTest {
     }
 
     private void renew(long leaseId) {
-        keeper.keep(
+        renewer.startRenewing(
                 leaseId,
                 new ClusterIdentity("cluster", 0),
                 TTL.toNanos(),
                 scheduler.nowNanos() - TTL.toNanos() / 3,
-                holder);
+                listener);
         scheduler.advance(A_FEW_TICKS);
     }
 
     /** Simulates a GOAWAY for maximum connection age: the channel leaves READY while its streams continue. */
-    private void retireTheConnection() {
+    private void simulateGoAway() {
         ManagedChannel channel = Objects.requireNonNull(channels.channelTo(node.address()));
-        AtomicBoolean told = new AtomicBoolean();
+        AtomicBoolean notified = new AtomicBoolean();
         // runs after the streams' listener
-        channel.notifyWhenStateChanged(ConnectivityState.READY, () -> told.set(true));
+        channel.notifyWhenStateChanged(ConnectivityState.READY, () -> notified.set(true));
         channel.enterIdle();
-        eventually(() -> assertThat(told).isTrue());
+        eventually(() -> assertThat(notified).isTrue());
     }
 
     private void eventually(Runnable assertion) {

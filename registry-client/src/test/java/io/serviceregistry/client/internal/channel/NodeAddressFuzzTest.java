@@ -3,7 +3,7 @@ package io.serviceregistry.client.internal.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.serviceregistry.node.testkit.Fuzz;
+import io.serviceregistry.node.testkit.ParserFuzzer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -12,11 +12,11 @@ class NodeAddressFuzzTest {
     @ParameterizedTest
     @ValueSource(strings = {"registry_n1.example.:7401", "[fe80::1%eth0]:7401", "[::ffff:127.0.0.1]:7401"})
     void addresses(String good) {
-        Fuzz.text(getClass(), good, IllegalArgumentException.class, text -> {
+        ParserFuzzer.text(getClass(), good, IllegalArgumentException.class, text -> {
             NodeAddress address = NodeAddress.of(text);
             assertThatCode(() -> {
                         assertThat(address.authority()).endsWith(":" + address.port());
-                        assertThat(address.certifiedHost()).doesNotContain("%");
+                        assertThat(address.tlsHost()).doesNotContain("%");
                         var unused = address.isLoopback();
                     })
                     .doesNotThrowAnyException();

@@ -21,14 +21,14 @@ class NodeAddressTest {
         "[fe80::1%eth0]:7401, fe80::1%eth0",
         "[FE80::1%3]:7401, FE80::1%3"
     })
-    void isReadAndWrittenTheSame(String text, String host) {
+    void roundTrips(String text, String host) {
         NodeAddress address = NodeAddress.of(text);
         assertThat(address).isEqualTo(new NodeAddress(host, 7401)).hasToString(text);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "::1:7401", "http://n1:7401", "n1:", ":7401", "n 1:7401", "n1:port", "[::1]"})
-    void whatIsNoneIsRefusedByName(String text) {
+    void rejectsAndQuotesAnInvalidAddress(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeAddress.of(text))
                 .withMessageStartingWith("address: " + text + " (expected: host:port)");
@@ -36,14 +36,14 @@ class NodeAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"::1:7401", "fd00::7", "2001:db8:0:0:0:0:0:7:7401"})
-    void ipv6WithoutBracketsIsToldOfThem(String text) {
+    void suggestsBracketsForIpv6(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> NodeAddress.of(text))
                 .withMessageEndingWith("IPv6 goes in brackets, as in [::1]:7401");
     }
 
     @Test
-    void aZoneStaysOnThisMachine() {
+    void authorityOmitsTheZoneId() {
         assertThat(NodeAddress.of("[fe80::1%eth0]:7401").authority()).isEqualTo("[fe80::1]:7401");
     }
 }

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.handler.ssl.SslContext;
 import io.netty.pkitesting.CertificateBuilder;
 import io.serviceregistry.client.ClientTls;
-import io.serviceregistry.client.internal.tls.TlsContexts;
+import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import io.serviceregistry.client.testkit.ScriptedNode;
-import io.serviceregistry.client.testkit.ServerTls;
-import io.serviceregistry.node.testkit.Authority;
+import io.serviceregistry.client.testkit.TestServerTls;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import java.io.IOException;
@@ -33,15 +33,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 class TlsChannelsIntegrationTest {
     private Path roots;
-    private TlsContexts tls;
+    private ClientTlsContexts tls;
     private ScriptedNode node;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        Authority ca = new Authority();
+        TestCertificateAuthority ca = new TestCertificateAuthority();
         roots = Files.writeString(folder.resolve("ca.pem"), ca.root().getCertificatePEM());
-        tls = new TlsContexts(ClientTls.trusting(roots));
-        SslContext server = ServerTls.of(ca.issue(request()));
+        tls = new ClientTlsContexts(ClientTls.trusting(roots));
+        SslContext server = TestServerTls.of(ca.issue(request()));
         node = new ScriptedNode("n1", builder -> builder.sslContext(server));
     }
 
@@ -52,31 +52,31 @@ class TlsChannelsIntegrationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost.", "127.0.0.1", "[::1]", "[::1%lo]", "Registry_N1", "n1.nodes.test"})
-    void aHostThatTheCertificateNamesIsReached(String host) {
+    void acceptsAHostInTheCertificate(String host) {
         assertThat(isReady(host)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"other.test", "127.0.0.2", "[::2]", "registry_n2", "n_1.nodes.test"})
-    void anyOtherHostIsRefused(String host) {
+    void rejectsAnyOtherHost(String host) {
         assertThatThrownBy(() -> isReady(host))
                 .hasMessageContainingAll("is not for the host", "it names localhost, 127.0.0.1");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "registry_n1"})
-    void noEarlierSessionPassesARootThatWasRemoved(String host) throws Exception {
+    void sessionResumptionDoesNotBypassARemovedRoot(String host) throws Exception {
         assertThat(isReady(host)).isTrue();
-        Files.writeString(roots, new Authority().root().getCertificatePEM());
+        Files.writeString(roots, new TestCertificateAuthority().root().getCertificatePEM());
         tls.reload();
         assertThatThrownBy(() -> isReady(host)).hasMessageContaining("is not trusted");
     }
 
     @Test
-    void aFileThatIsHalfWrittenOrGoneKeepsTheFormerRoots() throws Exception {
+    void keepsThePreviousRootsIfTheFileIsTruncatedOrDeleted() throws Exception {
         Files.writeString(
                 roots,
-                new Authority().root().getCertificatePEM()
+                new TestCertificateAuthority().root().getCertificatePEM()
                         + Files.readString(roots).substring(0, 100));
         tls.reload();
         Files.delete(roots);
@@ -99,7 +99,7 @@ class TlsChannelsIntegrationTest {
     }
 
     private boolean isReady(String host) {
-        try (NodeChannels channels = new NodeChannels(
+        try (NodeChannelPool channels = new NodeChannelPool(
                 List.of(), Runnable::run, tls, null, name -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
             String address = host + ':' + NodeAddress.of(node.address()).port();
             return channels.send(

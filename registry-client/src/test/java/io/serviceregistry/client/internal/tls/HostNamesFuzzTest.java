@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.testkit.Fuzz;
+import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.testkit.UnsignedCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,14 +25,14 @@ class HostNamesFuzzTest {
     void names() throws GeneralSecurityException {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine(HOST, 7401);
 
-        Fuzz.bytes(getClass(), UnsignedCertificates.names(HOST, N1), CertificateException.class, names -> {
+        ParserFuzzer.bytes(getClass(), UnsignedCertificates.names(HOST, N1), CertificateException.class, names -> {
             check(UnsignedCertificates.with(names), engine);
             assertThat(new String(names, ISO_8859_1)).containsIgnoringCase(HOST);
         });
     }
 
     @Test
-    void namesThatCannotBeReadAreRefused() throws GeneralSecurityException {
+    void rejectsUnreadableNames() throws GeneralSecurityException {
         SSLEngine engine = SSLContext.getDefault().createSSLEngine(HOST, 7401);
 
         assertThatThrownBy(() -> check(UnsignedCertificates.withUnprintableAddress(N1), engine))
@@ -43,7 +43,7 @@ class HostNamesFuzzTest {
     /** Verifies the certificate with itself as the trusted root, so that its signature is not checked. */
     private static void check(X509Certificate certificate, SSLEngine engine)
             throws GeneralSecurityException, IOException {
-        NodeTrust.of(List.of(certificate), Path.of("ca.pem"))
+        ServerCertificateVerifier.of(List.of(certificate), Path.of("ca.pem"))
                 .checkServerTrusted(new X509Certificate[] {certificate}, "UNKNOWN", engine);
     }
 }

@@ -1,8 +1,8 @@
 package io.serviceregistry.client.internal.tls;
 
 import io.netty.pkitesting.X509Bundle;
-import io.serviceregistry.node.testkit.Authority;
-import io.serviceregistry.node.testkit.Fuzz;
+import io.serviceregistry.node.testkit.ParserFuzzer;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,17 +20,17 @@ class PemFilesFuzzTest {
 
     @BeforeEach
     void issue() throws Exception {
-        own = new Authority().node("test", "n1");
+        own = new TestCertificateAuthority().node("test", "n1");
     }
 
     @Test
     void roots() {
-        Fuzz.text(getClass(), own.getCertificatePathPEM(), IllegalArgumentException.class, this::readRoots);
+        ParserFuzzer.text(getClass(), own.getCertificatePathPEM(), IllegalArgumentException.class, this::readRoots);
     }
 
     @Test
     void theBytesOfARoot() throws Exception {
-        Fuzz.bytes(
+        ParserFuzzer.bytes(
                 getClass(),
                 own.getCertificate().getEncoded(),
                 IllegalArgumentException.class,
@@ -42,14 +42,15 @@ class PemFilesFuzzTest {
     void keys() throws IOException {
         Path certificate = Files.writeString(directory.resolve("own.pem"), own.getCertificatePEM());
 
-        Fuzz.text(
+        ParserFuzzer.text(
                 getClass(),
                 own.getPrivateKeyPEM(),
                 IllegalArgumentException.class,
-                text -> OwnCertificate.read(certificate, Files.writeString(directory.resolve("own.key"), text)));
+                text -> ClientCertificateAndKey.read(
+                        certificate, Files.writeString(directory.resolve("own.key"), text)));
     }
 
     private void readRoots(String text) throws IOException {
-        RootsFile.read(Files.writeString(directory.resolve("ca.pem"), text));
+        PemCertificateReader.read(Files.writeString(directory.resolve("ca.pem"), text));
     }
 }

@@ -6,11 +6,11 @@ import java.util.List;
 /**
  * The access rules granted to one principal.
  *
- * @param who a principal name, or a name prefix that ends in a slash or colon, followed by {@code *}
+ * @param principal a principal name, or a name prefix that ends in a slash or colon, followed by {@code *}
  * @param expiresAtMillis the expiry in registry time, or {@link #NEVER}
  * @param tokenHash the hash of the token, or empty if the principal is not a token
  */
-public record Grant(String who, List<Rule> rules, String note, long expiresAtMillis, String tokenHash)
+public record Grant(String principal, List<AccessRule> rules, String note, long expiresAtMillis, String tokenHash)
         implements Fingerprint.Part {
     public static final long NEVER = 0;
 
@@ -18,12 +18,12 @@ public record Grant(String who, List<Rule> rules, String note, long expiresAtMil
         rules = List.copyOf(rules);
     }
 
-    public boolean endedAt(long timeMillis) {
+    public boolean isExpiredAt(long timeMillis) {
         return expiresAtMillis != NEVER && expiresAtMillis <= timeMillis;
     }
 
     /** Compares token hashes in constant time. */
-    boolean isOf(String hash) {
+    boolean matchesTokenHash(String hash) {
         int difference = hash.length() ^ tokenHash.length();
         for (int i = 0; i < Math.min(hash.length(), tokenHash.length()); i++) {
             difference |= hash.charAt(i) ^ tokenHash.charAt(i);
@@ -34,7 +34,7 @@ public record Grant(String who, List<Rule> rules, String note, long expiresAtMil
     @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint
-                .add(who)
+                .add(principal)
                 .addAll(rules, rules.size())
                 .add(note)
                 .add(expiresAtMillis)

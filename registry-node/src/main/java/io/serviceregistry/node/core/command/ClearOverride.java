@@ -1,8 +1,8 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Scope;
-import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.OverrideScope;
@@ -15,8 +15,8 @@ public record ClearOverride(OverrideScope scope) implements Command {
     }
 
     @Override
-    public Need need() {
-        return Need.of(Verb.OPERATE, Scope.of(scope));
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(scope));
     }
 
     @Override

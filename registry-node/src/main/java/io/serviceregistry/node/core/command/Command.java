@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +41,7 @@ public sealed interface Command extends Fingerprint.Part
     }
 
     /** Returns the permission that the caller needs, or null for a command that only nodes issue. */
-    default @Nullable Need need() {
+    default @Nullable RequiredPermission requiredPermission() {
         return null;
     }
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.core.command;
 
+import io.serviceregistry.node.core.model.DigestReport;
 import io.serviceregistry.node.core.model.Fingerprint;
-import io.serviceregistry.node.core.model.StateReport;
 import java.util.List;
 
 /**
@@ -12,7 +12,7 @@ import java.util.List;
  *     below the index of the command's own entry
  * @param reports one per voter, sorted by node id
  */
-public record CompareStates(long proposerTerm, long logIndex, List<StateReport> reports) implements Command {
+public record CompareStates(long proposerTerm, long logIndex, List<DigestReport> reports) implements Command {
     /** Maximum number of digest reports per command; far more than a cluster has voters. */
     public static final int MAX_REPORTS = 32;
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceKey;
 
@@ -12,8 +12,8 @@ import io.serviceregistry.node.core.model.InstanceKey;
  */
 public record DeregisterInstance(InstanceKey key, long leaseId) implements Command {
     @Override
-    public Need need() {
-        return Need.of(Verb.REGISTER, key.service());
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.REGISTER, key.service());
     }
 
     @Override

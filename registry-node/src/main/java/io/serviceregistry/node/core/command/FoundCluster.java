@@ -7,13 +7,13 @@ import io.serviceregistry.node.core.model.Fingerprint;
  * Sets the cluster's bootstrap id, which distinguishes its counters from those of any other cluster, including an earlier one with the same
  * cluster id. The bootstrap id also becomes the next lease id. Does nothing if the cluster already has one.
  *
- * @param foundingId the proposed id; apply uses the next lease id instead if that is higher
+ * @param bootstrapId the proposed id; apply uses the next lease id instead if that is higher
  */
-public record FoundCluster(long foundingId) implements Command {
+public record FoundCluster(long bootstrapId) implements Command {
 
     @Override
     public int requiredLevel() {
-        return FeatureLevel.FOUNDING_ID;
+        return FeatureLevel.BOOTSTRAP_ID;
     }
 
     @Override
@@ -23,6 +23,6 @@ public record FoundCluster(long foundingId) implements Command {
 
     @Override
     public void addTo(Fingerprint fingerprint) {
-        fingerprint.add(20).add(foundingId);
+        fingerprint.add(20).add(bootstrapId);
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Identity;
+import io.serviceregistry.node.core.access.CallerIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * @param request the id used for deduplication, or null for a command that is safe to repeat
  * @param notAfterMillis the registry time after which the command is rejected, so that a request delayed in a paused node cannot take
  *     effect much later; {@link #NO_LIMIT} for no deadline
- * @param caller the caller, or null for a command issued by a node and below {@code FeatureLevel.RIGHTS}
+ * @param caller the caller, or null for a command issued by a node and below {@code FeatureLevel.ACCESS_CONTROL}
  */
 public record LoggedCommand(
         @Nullable RequestId request,
         long notAfterMillis,
         Command command,
-        @Nullable Identity caller) {
+        @Nullable CallerIdentity caller) {
     public static final long NO_LIMIT = 0;
 
     /** Creates a logged command without a caller. */

@@ -1,12 +1,12 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Verb;
-import io.serviceregistry.node.core.model.Check;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.InstanceOrigin;
 import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.Origin;
 
 /**
  * Registers an instance: grants a new lease and fences the instance's previous lease.
@@ -46,12 +46,12 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
 
     @Override
     public int requiredLevel() {
-        for (Check check : spec.checks()) {
-            if (!check.isPlain()) {
+        for (HealthCheck check : spec.checks()) {
+            if (!check.isBasic()) {
                 return FeatureLevel.PROBES;
             }
         }
-        return spec.origin().equals(Origin.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+        return spec.origin().equals(InstanceOrigin.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES;
     }
 
     @Override
@@ -62,8 +62,8 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
     }
 
     @Override
-    public Need need() {
-        return Need.of(Verb.REGISTER, spec.key().service());
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.REGISTER, spec.key().service());
     }
 
     @Override

@@ -1,15 +1,15 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.ServiceKey;
 
 /** Ends self-preservation for a service. */
 public record ReleaseHold(ServiceKey service) implements Command {
     @Override
-    public Need need() {
-        return Need.of(Verb.OPERATE, service);
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.OPERATE, service);
     }
 
     @Override

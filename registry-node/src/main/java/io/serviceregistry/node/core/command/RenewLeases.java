@@ -13,19 +13,19 @@ public final class RenewLeases implements Command {
     /** Maximum number of leases per command. With deltas of up to five bytes each, a command fills half of the 1 MB entry limit. */
     public static final int MAX_LEASES = 100_000;
 
-    /** The value of {@link #rightsBefore} that skips the check for changed permissions. */
-    public static final long ANY_RIGHTS = 0;
+    /** The value of {@link #policyBefore} that skips the check for changed permissions. */
+    public static final long ANY_POLICY = 0;
 
     private final long[] leaseIds;
-    private final long rightsBefore;
+    private final long policyBefore;
 
     /** Creates a command for the given lease ids, which must be strictly ascending. Takes ownership of the array. */
     public RenewLeases(long[] leaseIds) {
-        this(leaseIds, ANY_RIGHTS);
+        this(leaseIds, ANY_POLICY);
     }
 
     /** Creates a command that is rejected if the access policy changed at or after the given revision. */
-    public RenewLeases(long[] leaseIds, long rightsBefore) {
+    public RenewLeases(long[] leaseIds, long policyBefore) {
         if (leaseIds.length > MAX_LEASES) {
             throw new IllegalArgumentException("leaseIds.length: " + leaseIds.length + " (expected: <= 100000)");
         }
@@ -36,20 +36,20 @@ public final class RenewLeases implements Command {
             }
         }
         this.leaseIds = leaseIds;
-        this.rightsBefore = rightsBefore;
+        this.policyBefore = policyBefore;
     }
 
     /**
      * Returns the revision before which the access policy must have last changed. The command carries no callers: the receiving node has
      * authorized them, and apply rejects the command if the policy has changed since.
      */
-    public long rightsBefore() {
-        return rightsBefore;
+    public long policyBefore() {
+        return policyBefore;
     }
 
     @Override
     public int requiredLevel() {
-        return rightsBefore == ANY_RIGHTS ? FeatureLevel.FIRST : FeatureLevel.RIGHTS;
+        return policyBefore == ANY_POLICY ? FeatureLevel.FIRST : FeatureLevel.ACCESS_CONTROL;
     }
 
     /** Returns the number of leases. */
@@ -72,8 +72,8 @@ public final class RenewLeases implements Command {
         for (long leaseId : leaseIds) {
             fingerprint.add(leaseId);
         }
-        if (rightsBefore != ANY_RIGHTS) {
-            fingerprint.add(rightsBefore);
+        if (policyBefore != ANY_POLICY) {
+            fingerprint.add(policyBefore);
         }
     }
 
@@ -81,7 +81,7 @@ public final class RenewLeases implements Command {
     public boolean equals(Object other) {
         return other instanceof RenewLeases that
                 && Arrays.equals(leaseIds, that.leaseIds)
-                && rightsBefore == that.rightsBefore;
+                && policyBefore == that.policyBefore;
     }
 
     @Override

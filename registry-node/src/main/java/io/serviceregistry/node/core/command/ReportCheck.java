@@ -1,12 +1,12 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.Probe;
+import io.serviceregistry.node.core.model.ProbeSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +21,15 @@ public record ReportCheck(
         String name,
         CheckStatus status,
         String output,
-        @Nullable Probe probe) implements Command {
+        @Nullable ProbeSpec probe) implements Command {
     @Override
     public int requiredLevel() {
         return FeatureLevel.PROBES;
     }
 
     @Override
-    public Need need() {
-        return Need.of(Verb.REGISTER, key.service());
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.REGISTER, key.service());
     }
 
     @Override

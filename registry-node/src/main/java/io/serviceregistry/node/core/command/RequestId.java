@@ -4,9 +4,9 @@ package io.serviceregistry.node.core.command;
  * The idempotency key of a write request, identical across its retries.
  *
  * @param sequence the client's sequence number for the request, starting at 1
- * @param lowestUnanswered the lowest sequence number for which the client awaits a response; outcomes of lower ones may be discarded
+ * @param lowestPending the lowest sequence number for which the client awaits a response; outcomes of lower ones may be discarded
  * @param issuedAtMillis the registry time of the first attempt, or {@link #ISSUED_UNKNOWN} if the client had none
  */
-public record RequestId(String clientId, long sequence, long lowestUnanswered, long issuedAtMillis) {
+public record RequestId(String clientId, long sequence, long lowestPending, long issuedAtMillis) {
     public static final long ISSUED_UNKNOWN = 0;
 }

@@ -1,19 +1,19 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /** Revokes a principal's grant. If the principal is a token, the token becomes invalid. */
-public record RevokeGrant(String who) implements Command {
+public record RevokeGrant(String principal) implements Command {
     @Override
     public int requiredLevel() {
-        return FeatureLevel.RIGHTS;
+        return FeatureLevel.ACCESS_CONTROL;
     }
 
     @Override
-    public Need need() {
-        return Need.TO_GRANT;
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.MANAGE_GRANTS;
     }
 
     @Override
@@ -23,6 +23,6 @@ public record RevokeGrant(String who) implements Command {
 
     @Override
     public void addTo(Fingerprint fingerprint) {
-        fingerprint.add(16).add(who);
+        fingerprint.add(16).add(principal);
     }
 }

@@ -1,19 +1,19 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 
 /** Turns enforcement of access control on or off. */
-public record SetClosed(boolean closed) implements Command {
+public record SetClosed(boolean enforced) implements Command {
     @Override
     public int requiredLevel() {
-        return FeatureLevel.RIGHTS;
+        return FeatureLevel.ACCESS_CONTROL;
     }
 
     @Override
-    public Need need() {
-        return Need.TO_GRANT;
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.MANAGE_GRANTS;
     }
 
     @Override
@@ -23,6 +23,6 @@ public record SetClosed(boolean closed) implements Command {
 
     @Override
     public void addTo(Fingerprint fingerprint) {
-        fingerprint.add(17).add(closed);
+        fingerprint.add(17).add(enforced);
     }
 }

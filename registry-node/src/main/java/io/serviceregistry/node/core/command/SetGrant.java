@@ -1,7 +1,7 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Rule;
+import io.serviceregistry.node.core.access.AccessRule;
+import io.serviceregistry.node.core.access.RequiredPermission;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import java.util.List;
@@ -15,23 +15,24 @@ import org.jspecify.annotations.Nullable;
  * @param tokenHash the hash of a new token, otherwise empty
  */
 public record SetGrant(
-        String who,
-        List<Rule> rules,
+        String principal,
+        List<AccessRule> rules,
         @Nullable String note,
         @Nullable Long expiresAfterMillis,
-        String tokenHash) implements Command {
+        String tokenHash)
+        implements Command {
     public SetGrant {
         rules = List.copyOf(rules);
     }
 
     @Override
     public int requiredLevel() {
-        return FeatureLevel.RIGHTS;
+        return FeatureLevel.ACCESS_CONTROL;
     }
 
     @Override
-    public Need need() {
-        return Need.TO_GRANT;
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.MANAGE_GRANTS;
     }
 
     @Override
@@ -43,7 +44,7 @@ public record SetGrant(
     public void addTo(Fingerprint fingerprint) {
         fingerprint
                 .add(15)
-                .add(who)
+                .add(principal)
                 .addAll(rules, rules.size())
                 .add(note != null)
                 .add(note == null ? "" : note)

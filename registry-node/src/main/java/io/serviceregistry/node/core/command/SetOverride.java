@@ -1,19 +1,20 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Scope;
-import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
 import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.Status;
 
 /**
  * Sets or replaces the status override of an instance, service or zone, even if no instance is registered there.
  *
  * @param expiresAfterMillis the time until the override expires, or 0 for no expiry
  */
-public record SetOverride(OverrideScope scope, Status status, String reason, String owner, long expiresAfterMillis)
+public record SetOverride(
+        OverrideScope scope, DeclaredStatus status, String reason, String owner, long expiresAfterMillis)
         implements Command {
     @Override
     public int requiredLevel() {
@@ -21,8 +22,8 @@ public record SetOverride(OverrideScope scope, Status status, String reason, Str
     }
 
     @Override
-    public Need need() {
-        return Need.of(Verb.OPERATE, Scope.of(scope));
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(scope));
     }
 
     @Override

@@ -1,14 +1,14 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.Need;
-import io.serviceregistry.node.core.access.Verb;
-import io.serviceregistry.node.core.model.Check;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.model.HealthCheck;
 import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceOrigin;
 import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.Origin;
-import io.serviceregistry.node.core.model.Status;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +23,11 @@ public record UpdateInstance(
         InstanceKey key,
         long leaseId,
         long expectedRevision,
-        @Nullable Status status,
+        @Nullable DeclaredStatus status,
         @Nullable SortedMap<String, String> metadata,
-        @Nullable List<Check> checks,
+        @Nullable List<HealthCheck> checks,
         int weight,
-        @Nullable Origin origin)
+        @Nullable InstanceOrigin origin)
         implements Command {
     public static final long ANY = 0;
     public static final int KEEP_WEIGHT = 0;
@@ -37,9 +37,9 @@ public record UpdateInstance(
             InstanceKey key,
             long leaseId,
             long expectedRevision,
-            @Nullable Status status,
+            @Nullable DeclaredStatus status,
             @Nullable SortedMap<String, String> metadata,
-            @Nullable List<Check> checks,
+            @Nullable List<HealthCheck> checks,
             int weight) {
         this(key, leaseId, expectedRevision, status, metadata, checks, weight, null);
     }
@@ -56,13 +56,13 @@ public record UpdateInstance(
 
     @Override
     public int requiredLevel() {
-        boolean plain = origin == null && (checks == null || checks.stream().allMatch(Check::isPlain));
+        boolean plain = origin == null && (checks == null || checks.stream().allMatch(HealthCheck::isBasic));
         return plain ? FeatureLevel.FIRST : FeatureLevel.PROBES;
     }
 
     @Override
-    public Need need() {
-        return Need.of(Verb.REGISTER, key.service());
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.REGISTER, key.service());
     }
 
     @Override

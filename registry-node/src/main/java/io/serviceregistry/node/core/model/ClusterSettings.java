@@ -6,21 +6,21 @@ package io.serviceregistry.node.core.model;
  *
  * @param graceMillis the grace period after a leader change, which delays the expiry of leases
  * @param requestWindowMillis the minimum time for which outcomes are kept to deduplicate retries
- * @param maxRememberedRequests the maximum total number of client sessions and outcomes kept for deduplication
- * @param stormPercent the percentage of its instances that a service must lose, and exceed, to enter self-preservation; 100 disables it
- * @param stormMinLapses the minimum number of expired leases that triggers self-preservation: per zone or in the whole registry, or per
- *     service below {@link FeatureLevel#SILENT_PLACES}
- * @param maxHoldMillis the maximum duration of self-preservation
+ * @param maxStoredRequests the maximum total number of client sessions and outcomes kept for deduplication
+ * @param massExpiryPercent the percentage of its instances that a service must lose, and exceed, to enter self-preservation; 100 disables it
+ * @param massExpiryMinLeases the minimum number of expired leases that triggers self-preservation: per zone or in the whole registry, or per
+ *     service below {@link FeatureLevel#PARTITION_DETECTION}
+ * @param maxPreservationMillis the maximum duration of self-preservation
  */
 public record ClusterSettings(
         long graceMillis,
         long requestWindowMillis,
-        long maxRememberedRequests,
+        long maxStoredRequests,
         long maxInstancesPerService,
         long maxInstances,
-        int stormPercent,
-        int stormMinLapses,
-        long maxHoldMillis)
+        int massExpiryPercent,
+        int massExpiryMinLeases,
+        long maxPreservationMillis)
         implements Fingerprint.Part {
     public static final ClusterSettings DEFAULT =
             new ClusterSettings(5_000, 600_000, 1_000_000, 100_000, 1_000_000, 50, 5, 600_000);
@@ -30,11 +30,11 @@ public record ClusterSettings(
         fingerprint
                 .add(graceMillis)
                 .add(requestWindowMillis)
-                .add(maxRememberedRequests)
+                .add(maxStoredRequests)
                 .add(maxInstancesPerService)
                 .add(maxInstances)
-                .add(stormPercent)
-                .add(stormMinLapses)
-                .add(maxHoldMillis);
+                .add(massExpiryPercent)
+                .add(massExpiryMinLeases)
+                .add(maxPreservationMillis);
     }
 }

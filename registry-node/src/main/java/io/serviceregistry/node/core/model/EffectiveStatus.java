@@ -22,18 +22,18 @@ public enum EffectiveStatus {
      * health check results and the status override.
      */
     public static EffectiveStatus of(Instance instance, @Nullable StatusOverride override) {
-        return instance.lapsed() ? LAPSED : ofAlive(instance, override);
+        return instance.expired() ? LAPSED : ignoringExpiry(instance, override);
     }
 
     /** Returns the effective status of an instance, ignoring whether its lease has expired. */
-    static EffectiveStatus ofAlive(Instance instance, @Nullable StatusOverride override) {
-        EffectiveStatus own = ofOwner(instance.spec());
+    static EffectiveStatus ignoringExpiry(Instance instance, @Nullable StatusOverride override) {
+        EffectiveStatus own = ofSpec(instance.spec());
         return override == null ? own : worse(own, override.status().effective());
     }
 
-    private static EffectiveStatus ofOwner(InstanceSpec spec) {
+    private static EffectiveStatus ofSpec(InstanceSpec spec) {
         CheckStatus worst = CheckStatus.PASSING;
-        for (Check check : spec.checks()) {
+        for (HealthCheck check : spec.checks()) {
             worst = check.status().compareTo(worst) > 0 ? check.status() : worst;
         }
         if (worst == CheckStatus.CRITICAL) {

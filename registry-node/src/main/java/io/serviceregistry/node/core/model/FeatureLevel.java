@@ -16,10 +16,10 @@ public final class FeatureLevel {
      * The feature level from which a service enters self-preservation only if a whole zone, or the whole registry, stops renewing, and
      * leaves it once enough of its instances are live.
      */
-    public static final int SILENT_PLACES = 3;
+    public static final int PARTITION_DETECTION = 3;
 
     /** The feature level from which commands carry their caller, are authorized against grants, and are recorded in the change history. */
-    public static final int RIGHTS = 4;
+    public static final int ACCESS_CONTROL = 4;
 
     /** The feature level that adds timestamps, probes and removal delays to health checks, and protocol-specific data to instances. */
     public static final int PROBES = 5;
@@ -28,7 +28,7 @@ public final class FeatureLevel {
     public static final int CONDITIONAL_REGISTRATION = 6;
 
     /** The feature level from which a cluster has a bootstrap id, and allocates lease ids starting from it. */
-    public static final int FOUNDING_ID = 6;
+    public static final int BOOTSTRAP_ID = 6;
 
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
     public static final int NEWEST = CONDITIONAL_REGISTRATION;

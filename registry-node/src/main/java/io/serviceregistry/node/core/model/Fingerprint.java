@@ -27,16 +27,16 @@ public final class Fingerprint {
     public Fingerprint add(String value) {
         add(value.length());
         long packed = 0;
-        int held = 0;
+        int chars = 0;
         for (int i = 0; i < value.length(); i++) {
             packed = packed << 16 | value.charAt(i);
-            if (++held == 4) {
+            if (++chars == 4) {
                 add(packed);
                 packed = 0;
-                held = 0;
+                chars = 0;
             }
         }
-        return held == 0 ? this : add(packed);
+        return chars == 0 ? this : add(packed);
     }
 
     public Fingerprint add(Part value) {

@@ -7,8 +7,8 @@ package io.serviceregistry.node.core.model;
  * @param registeredRevision the revision at which the lease was granted
  * @param modifiedRevision the revision of the last change; an ordinary renewal is not a change
  * @param reason the reason for the last change
- * @param lapses the number of times that this lease has expired
- * @param lapsedAtMillis the registry time at which the lease expired, or {@link #NOT_LAPSED} if it is live
+ * @param expiryCount the number of times that this lease has expired
+ * @param expiredAtMillis the registry time at which the lease expired, or {@link #NOT_EXPIRED} if it is live
  */
 public record Instance(
         InstanceSpec spec,
@@ -18,16 +18,16 @@ public record Instance(
         long registeredAtMillis,
         long modifiedAtMillis,
         ChangeReason reason,
-        int lapses,
-        long lapsedAtMillis)
+        int expiryCount,
+        long expiredAtMillis)
         implements Fingerprint.Part {
-    public static final long NOT_LAPSED = -1;
+    public static final long NOT_EXPIRED = -1;
     public static final long NO_REMOVAL = Long.MAX_VALUE;
 
     /** Returns a newly registered instance. */
-    public static Instance registered(InstanceSpec spec, long leaseId, Moment at, ChangeReason reason) {
+    public static Instance registered(InstanceSpec spec, long leaseId, ChangeStamp at, ChangeReason reason) {
         return new Instance(
-                spec, leaseId, at.revision(), at.revision(), at.timeMillis(), at.timeMillis(), reason, 0, NOT_LAPSED);
+                spec, leaseId, at.revision(), at.revision(), at.timeMillis(), at.timeMillis(), reason, 0, NOT_EXPIRED);
     }
 
     public InstanceKey key() {
@@ -35,52 +35,53 @@ public record Instance(
     }
 
     /** Returns true if the lease has expired and has not been renewed since. */
-    public boolean lapsed() {
-        return lapsedAtMillis != NOT_LAPSED;
+    public boolean expired() {
+        return expiredAtMillis != NOT_EXPIRED;
     }
 
     /** Returns true if the lease has expired and the instance's removal delay has passed. */
     public boolean isRemovableAt(long nowMillis) {
-        return lapsed()
+        return expired()
                 && spec.removeAfterMillis() != InstanceSpec.NEVER_REMOVE
-                && lapsedAtMillis + spec.removeAfterMillis() <= nowMillis;
+                && expiredAtMillis + spec.removeAfterMillis() <= nowMillis;
     }
 
     /** Returns the registry time at which a critical health check removes the instance, or {@link #NO_REMOVAL} if no removal is pending. */
     public long criticalRemovalAtMillis(long graceUntilMillis) {
         return spec.checks().stream()
-                .filter(Check::threatens)
-                .mapToLong(check -> check.removesAtMillis(registeredAtMillis, graceUntilMillis))
+                .filter(HealthCheck::isPendingRemoval)
+                .mapToLong(check -> check.removalTimeMillis(registeredAtMillis, graceUntilMillis))
                 .min()
                 .orElse(NO_REMOVAL);
     }
 
     /** Returns a copy with the given spec. */
-    public Instance updated(InstanceSpec newSpec, Moment at) {
-        return changed(newSpec, at, ChangeReason.UPDATED, lapses, lapsedAtMillis);
+    public Instance updated(InstanceSpec newSpec, ChangeStamp at) {
+        return changed(newSpec, at, ChangeReason.UPDATED, expiryCount, expiredAtMillis);
     }
 
     /** Returns a copy that is marked as expired. */
-    public Instance lapsed(Moment at) {
-        return changed(spec, at, ChangeReason.LAPSED, lapses + 1, at.timeMillis());
+    public Instance expired(ChangeStamp at) {
+        return changed(spec, at, ChangeReason.LAPSED, expiryCount + 1, at.timeMillis());
     }
 
     /** Returns a copy of this expired instance with its removal delay restarted, for use when self-preservation ends. */
-    public Instance released(Moment at) {
-        return changed(spec, at, ChangeReason.HELD, lapses, at.timeMillis());
+    public Instance preservationEnded(ChangeStamp at) {
+        return changed(spec, at, ChangeReason.HELD, expiryCount, at.timeMillis());
     }
 
     /** Returns a copy that is no longer marked as expired. */
-    public Instance recovered(Moment at) {
-        return changed(spec, at, ChangeReason.RECOVERED, lapses, NOT_LAPSED);
+    public Instance recovered(ChangeStamp at) {
+        return changed(spec, at, ChangeReason.RECOVERED, expiryCount, NOT_EXPIRED);
     }
 
     /** Returns a copy with a new modified revision, to record a change of its status override or of self-preservation. */
-    public Instance touched(Moment at, ChangeReason why) {
-        return changed(spec, at, why, lapses, lapsedAtMillis);
+    public Instance touched(ChangeStamp at, ChangeReason why) {
+        return changed(spec, at, why, expiryCount, expiredAtMillis);
     }
 
-    private Instance changed(InstanceSpec newSpec, Moment at, ChangeReason why, int newLapses, long newLapsedAtMillis) {
+    private Instance changed(
+            InstanceSpec newSpec, ChangeStamp at, ChangeReason why, int newExpiryCount, long newExpiredAtMillis) {
         return new Instance(
                 newSpec,
                 leaseId,
@@ -89,8 +90,8 @@ public record Instance(
                 registeredAtMillis,
                 at.timeMillis(),
                 why,
-                newLapses,
-                newLapsedAtMillis);
+                newExpiryCount,
+                newExpiredAtMillis);
     }
 
     @Override
@@ -103,7 +104,7 @@ public record Instance(
                 .add(registeredAtMillis)
                 .add(modifiedAtMillis)
                 .add(reason.number())
-                .add(lapses)
-                .add(lapsedAtMillis);
+                .add(expiryCount)
+                .add(expiredAtMillis);
     }
 }

@@ -19,11 +19,11 @@ public record InstanceSpec(
         List<String> tags,
         String zone,
         int weight,
-        Status status,
-        List<Check> checks,
+        DeclaredStatus status,
+        List<HealthCheck> checks,
         long ttlMillis,
         long removeAfterMillis,
-        Origin origin)
+        InstanceOrigin origin)
         implements Fingerprint.Part {
     public static final long NO_TTL = 0;
     public static final long NEVER_REMOVE = -1;
@@ -31,7 +31,7 @@ public record InstanceSpec(
 
     public InstanceSpec {
         endpoints = List.copyOf(endpoints);
-        metadata = Metadata.copyOf(metadata);
+        metadata = MetadataMap.copyOf(metadata);
         tags = tags.size() < 2
                 ? List.copyOf(tags)
                 : tags.stream().sorted().distinct().toList();
@@ -52,14 +52,25 @@ public record InstanceSpec(
             List<String> tags,
             String zone,
             int weight,
-            Status status,
-            List<Check> checks,
+            DeclaredStatus status,
+            List<HealthCheck> checks,
             long ttlMillis,
             long removeAfterMillis) {
-        this(key, endpoints, metadata, tags, zone, weight, status, checks, ttlMillis, removeAfterMillis, Origin.NONE);
+        this(
+                key,
+                endpoints,
+                metadata,
+                tags,
+                zone,
+                weight,
+                status,
+                checks,
+                ttlMillis,
+                removeAfterMillis,
+                InstanceOrigin.NONE);
     }
 
-    private static List<Check> sorted(List<Check> checks) {
+    private static List<HealthCheck> sorted(List<HealthCheck> checks) {
         return checks.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList();
     }
 
@@ -83,11 +94,11 @@ public record InstanceSpec(
     }
 
     /** Returns the health check with the given name, or empty if there is none. */
-    public Optional<Check> findCheck(String name) {
+    public Optional<HealthCheck> findCheck(String name) {
         return checks.stream().filter(check -> check.name().equals(name)).findFirst();
     }
 
-    public InstanceSpec withStatus(Status newStatus) {
+    public InstanceSpec withStatus(DeclaredStatus newStatus) {
         return toBuilder().status(newStatus).build();
     }
 
@@ -95,7 +106,7 @@ public record InstanceSpec(
         return toBuilder().metadata(newMetadata).build();
     }
 
-    public InstanceSpec withChecks(List<Check> newChecks) {
+    public InstanceSpec withChecks(List<HealthCheck> newChecks) {
         return toBuilder().checks(newChecks).build();
     }
 
@@ -116,7 +127,7 @@ public record InstanceSpec(
                 .addAll(checks, checks.size())
                 .add(ttlMillis)
                 .add(removeAfterMillis);
-        if (!origin.equals(Origin.NONE)) {
+        if (!origin.equals(InstanceOrigin.NONE)) {
             fingerprint.add(-1).add(origin);
         }
     }
@@ -132,11 +143,11 @@ public record InstanceSpec(
         private List<String> tags = List.of();
         private String zone = "";
         private int weight = DEFAULT_WEIGHT;
-        private Status status = Status.UP;
-        private List<Check> checks = List.of();
+        private DeclaredStatus status = DeclaredStatus.UP;
+        private List<HealthCheck> checks = List.of();
         private long ttlMillis = NO_TTL;
         private long removeAfterMillis = NEVER_REMOVE;
-        private Origin origin = Origin.NONE;
+        private InstanceOrigin origin = InstanceOrigin.NONE;
 
         private Builder(InstanceKey key) {
             this.key = key;
@@ -172,12 +183,12 @@ public record InstanceSpec(
             return this;
         }
 
-        public Builder status(Status value) {
+        public Builder status(DeclaredStatus value) {
             status = value;
             return this;
         }
 
-        public Builder checks(List<Check> value) {
+        public Builder checks(List<HealthCheck> value) {
             checks = value;
             return this;
         }
@@ -192,7 +203,7 @@ public record InstanceSpec(
             return this;
         }
 
-        public Builder origin(Origin value) {
+        public Builder origin(InstanceOrigin value) {
             origin = value;
             return this;
         }

@@ -26,7 +26,7 @@ public record Lease(long id, InstanceKey key, long ttlMillis, long deadlineMilli
      * Returns the earliest registry time at which the lease may expire. A new leader's grace period extends the deadline, but by at most
      * one TTL, so that repeated leader changes cannot keep a dead instance live forever.
      */
-    public long lapsesAtMillis(long graceUntilMillis) {
+    public long expiresAtMillis(long graceUntilMillis) {
         if (deadlineMillis == NO_DEADLINE) {
             return NO_DEADLINE;
         }

@@ -12,23 +12,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expiresAtMillis the expiry in registry time, or {@link #NEVER}
  */
-public record StatusOverride(OverrideScope scope, Status status, String reason, String owner, long expiresAtMillis)
+public record StatusOverride(
+        OverrideScope scope, DeclaredStatus status, String reason, String owner, long expiresAtMillis)
         implements Fingerprint.Part {
     public static final long NEVER = 0;
 
     /** Returns the override in effect for an instance, or null if there is none. The worst status wins, and then the narrowest scope. */
-    public static @Nullable StatusOverride holding(Map<OverrideScope, StatusOverride> all, InstanceSpec spec) {
+    public static @Nullable StatusOverride effectiveFor(Map<OverrideScope, StatusOverride> all, InstanceSpec spec) {
         if (all.isEmpty()) {
             return null;
         }
         ServiceKey service = spec.key().service();
-        StatusOverride narrow = lower(all.get(new InstanceScope(spec.key())), all.get(new ServiceScope(service)));
+        StatusOverride narrow = worse(all.get(new InstanceScope(spec.key())), all.get(new ServiceScope(service)));
         return spec.zone().isEmpty()
                 ? narrow
-                : lower(narrow, all.get(new ZoneScope(new ZoneKey(service.namespace(), spec.zone()))));
+                : worse(narrow, all.get(new ZoneScope(new ZoneKey(service.namespace(), spec.zone()))));
     }
 
-    private static @Nullable StatusOverride lower(@Nullable StatusOverride narrow, @Nullable StatusOverride wide) {
+    private static @Nullable StatusOverride worse(@Nullable StatusOverride narrow, @Nullable StatusOverride wide) {
         if (narrow == null || wide == null) {
             return narrow == null ? wide : narrow;
         }
@@ -36,7 +37,7 @@ public record StatusOverride(OverrideScope scope, Status status, String reason, 
     }
 
     /** Returns true if the override expires at or before the given registry time. */
-    public boolean endedAt(long nowMillis) {
+    public boolean isExpiredAt(long nowMillis) {
         return expiresAtMillis != NEVER && expiresAtMillis <= nowMillis;
     }
 

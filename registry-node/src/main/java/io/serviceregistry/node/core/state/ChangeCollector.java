@@ -1,7 +1,7 @@
 package io.serviceregistry.node.core.state;
 
-import io.serviceregistry.node.core.change.Change;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.change.InstanceChange;
 import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.InstanceView;
@@ -38,10 +38,10 @@ final class ChangeCollector {
 
     /** Returns the collected changes, using {@code now} to look up the current state of each instance. */
     ChangeSet changes(long revision, long timeMillis, Function<InstanceKey, @Nullable InstanceView> now) {
-        List<Change> changes = new ArrayList<>(touched.size());
+        List<InstanceChange> changes = new ArrayList<>(touched.size());
         for (Map.Entry<InstanceKey, Touched> entry : touched.entrySet()) {
             InstanceKey key = entry.getKey();
-            changes.add(new Change(
+            changes.add(new InstanceChange(
                     key,
                     entry.getValue().before(),
                     now.apply(key),

@@ -18,30 +18,30 @@ final class LeaseTable {
 
     private static final int LEASE = 3;
     private static final int REPLACED = 4;
-    private static final int FOUNDING = 16;
+    private static final int BOOTSTRAP = 16;
 
-    private final Table<Long, ReplacedLease> replaced;
+    private final FingerprintedMap<Long, ReplacedLease> replaced;
     // The lease map and the sum of its fingerprints must always be updated together.
-    private IdMap<Lease> leases;
+    private PersistentIdMap<Lease> leases;
     private long sumOfLeases;
     private long nextId;
-    private long foundingId;
+    private long bootstrapId;
 
-    LeaseTable(long nextId, long foundingId, IdMap<Lease> leases, TreePMap<Long, ReplacedLease> replaced) {
+    LeaseTable(long nextId, long bootstrapId, PersistentIdMap<Lease> leases, TreePMap<Long, ReplacedLease> replaced) {
         this.nextId = nextId;
-        this.foundingId = foundingId;
+        this.bootstrapId = bootstrapId;
         this.leases = leases;
-        this.replaced = new Table<>(REPLACED, replaced);
+        this.replaced = new FingerprintedMap<>(REPLACED, replaced);
         for (Lease lease : leases.values()) {
             sumOfLeases += fingerprint(lease);
         }
     }
 
     /** Sets the bootstrap id, unless it is already set, and allocates further lease ids starting from it. Lease ids never decrease. */
-    void found(long proposedId) {
-        if (foundingId == 0) {
+    void initBootstrapId(long proposedId) {
+        if (bootstrapId == 0) {
             nextId = Math.max(nextId, proposedId);
-            foundingId = nextId;
+            bootstrapId = nextId;
         }
     }
 
@@ -63,14 +63,14 @@ final class LeaseTable {
     }
 
     /** Removes the lease of a removed instance. */
-    void end(long leaseId) {
+    void remove(long leaseId) {
         sumOfLeases -= fingerprint(leases.get(leaseId));
         leases = leases.minus(leaseId);
     }
 
     /** Removes a lease that a newer registration has replaced, and records it as replaced. */
     void replace(long leaseId, InstanceKey key) {
-        end(leaseId);
+        remove(leaseId);
         replaced.put(leaseId, new ReplacedLease(leaseId, key));
         if (replaced.size() > MAX_REPLACED) {
             replaced.remove(replaced.map().firstKey());
@@ -82,15 +82,15 @@ final class LeaseTable {
         return replaced.find(leaseId) != null;
     }
 
-    long foundingId() {
-        return foundingId;
+    long bootstrapId() {
+        return bootstrapId;
     }
 
     long nextId() {
         return nextId;
     }
 
-    IdMap<Lease> leases() {
+    PersistentIdMap<Lease> leases() {
         return leases;
     }
 
@@ -99,9 +99,10 @@ final class LeaseTable {
     }
 
     long sum() {
-        long founding =
-                foundingId == 0 ? 0 : new Fingerprint(FOUNDING).add(foundingId).value();
-        return sumOfLeases + replaced.sum() + founding;
+        long bootstrap = bootstrapId == 0
+                ? 0
+                : new Fingerprint(BOOTSTRAP).add(bootstrapId).value();
+        return sumOfLeases + replaced.sum() + bootstrap;
     }
 
     private void put(Lease lease) {

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.core.state;
 
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.command.EntryHeader;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Outcome;
-import io.serviceregistry.node.core.command.Position;
-import io.serviceregistry.node.core.command.Rejection;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.model.FeatureLevel;
 import io.serviceregistry.node.core.model.Fingerprint;
@@ -29,22 +29,22 @@ public final class RegistryState implements ReplicatedState {
     private static final int SCALARS = 11;
     private static final int FEATURE_LEVEL = 12;
 
-    private final Catalog catalog;
+    private final InstanceCatalog catalog;
     private final LeaseTable leases;
-    private final Overrides overrides;
-    private final StormGovernor governor;
-    private final RequestTable requests;
-    private final Grants grants;
-    private final History history;
+    private final OverrideTable overrides;
+    private final SelfPreservation preservation;
+    private final IdempotencyTable requests;
+    private final GrantTable grants;
+    private final HistoryTable history;
     private long term;
     private long logIndex;
     private long revision;
     private long timeMillis;
     private long graceUntilMillis;
-    private long begunTerm;
-    private long forgottenUntilMillis;
+    private long startedTerm;
+    private long requestCutoffMillis;
     private ClusterSettings settings;
-    private Agreement agreement;
+    private DigestComparison comparison;
     private int featureLevel;
     private int commandIndex;
     private long wallMillis;
@@ -52,28 +52,29 @@ public final class RegistryState implements ReplicatedState {
     /** Creates a state machine that continues from the given state image. */
     public RegistryState(StateImage image) {
         StateImage.Scalars scalars = image.scalars();
-        catalog = new Catalog(image.services());
-        leases = new LeaseTable(scalars.nextLeaseId(), scalars.foundingId(), image.leases(), image.replacedLeases());
-        overrides = new Overrides(image.overrides());
-        governor = new StormGovernor(image.lapses(), image.holds(), catalog.places(), scalars.timeMillis());
-        requests = new RequestTable(image.clients(), image.requests());
-        grants = new Grants(image.access());
-        history = new History(image.history());
+        catalog = new InstanceCatalog(image.services());
+        leases = new LeaseTable(scalars.nextLeaseId(), scalars.bootstrapId(), image.leases(), image.replacedLeases());
+        overrides = new OverrideTable(image.overrides());
+        preservation =
+                new SelfPreservation(image.expiries(), image.preserved(), catalog.liveness(), scalars.timeMillis());
+        requests = new IdempotencyTable(image.clients(), image.requests());
+        grants = new GrantTable(image.access());
+        history = new HistoryTable(image.history());
         term = scalars.term();
         logIndex = scalars.logIndex();
         revision = scalars.revision();
         timeMillis = scalars.timeMillis();
         graceUntilMillis = scalars.graceUntilMillis();
-        begunTerm = scalars.begunTerm();
-        forgottenUntilMillis = scalars.forgottenUntilMillis();
+        startedTerm = scalars.startedTerm();
+        requestCutoffMillis = scalars.requestCutoffMillis();
         settings = scalars.settings();
-        agreement = image.agreement();
+        comparison = image.comparison();
         featureLevel = scalars.featureLevel();
     }
 
     /** Starts a log entry: advances registry time, ages recent lease expiries, and discards old request outcomes. */
     @Override
-    public void beginEntry(EntryHeader entry) {
+    public void beginEntry(LogEntryHeader entry) {
         skipTo(entry.term(), entry.logIndex());
         commandIndex = 0;
         wallMillis = entry.wallMillis();
@@ -81,9 +82,9 @@ public final class RegistryState implements ReplicatedState {
             long bounded = Math.min(entry.timeMillis(), timeMillis + MAX_TIME_STEP_MILLIS);
             timeMillis = Math.max(timeMillis, bounded);
         }
-        governor.age(timeMillis);
-        moveForgottenUntil();
-        requests.forgetOld(timeMillis, settings.requestWindowMillis());
+        preservation.age(timeMillis);
+        advanceRequestCutoff();
+        requests.evictOld(timeMillis, settings.requestWindowMillis());
     }
 
     @Override
@@ -93,44 +94,44 @@ public final class RegistryState implements ReplicatedState {
     }
 
     @Override
-    public Applied apply(LoggedCommand command) {
-        Position here = new Position(revision, logIndex, commandIndex++, timeMillis);
+    public ApplyResult apply(LoggedCommand command) {
+        CommandPosition here = new CommandPosition(revision, logIndex, commandIndex++, timeMillis);
         int requiredLevel = command.command().requiredLevel();
         if (requiredLevel > featureLevel) {
             // A valid log never contains such a command, because the receiving node waits until the level was raised.
             // The outcome is not stored for deduplication, because an older version could not read it from a snapshot.
-            return rejected(here, Rejection.FEATURE_LEVEL_TOO_LOW, requiredLevel);
+            return rejected(here, RejectionReason.FEATURE_LEVEL_TOO_LOW, requiredLevel);
         }
         RequestId request = command.request();
-        Rejection refusal = grants.refuse(command);
-        if (refusal != null) {
+        RejectionReason rejection = grants.authorize(command);
+        if (rejection != null) {
             // Authorization precedes deduplication: a caller that lost access must not receive a stored outcome.
-            return rejected(here, refusal, request != null && requests.find(request) != null ? 1 : 0);
+            return rejected(here, rejection, request != null && requests.find(request) != null ? 1 : 0);
         }
         if (request == null) {
             return execute(command, here);
         }
-        RememberedRequest remembered = requests.find(request);
+        CompletedRequest stored = requests.find(request);
         long fingerprint = fingerprint(command, featureLevel);
-        if (remembered != null) {
+        if (stored != null) {
             // The first attempt may have been applied before the feature level was raised.
-            return remembered.fingerprint() == fingerprint
-                            || remembered.fingerprint() == fingerprint(command, FeatureLevel.FIRST)
-                    ? new Applied(remembered.result(), null)
-                    : rejected(here, Rejection.REQUEST_ID_REUSED, 0);
+            return stored.fingerprint() == fingerprint
+                            || stored.fingerprint() == fingerprint(command, FeatureLevel.FIRST)
+                    ? new ApplyResult(stored.result(), null)
+                    : rejected(here, RejectionReason.REQUEST_ID_REUSED, 0);
         }
-        requests.forgetAnswered(request, timeMillis, settings.requestWindowMillis());
-        if (requests.isAnswered(request) || isTooOld(request)) {
-            return rejected(here, Rejection.REQUEST_TOO_OLD, 0);
+        requests.evictAcknowledged(request, timeMillis, settings.requestWindowMillis());
+        if (requests.isAcknowledged(request) || isTooOld(request)) {
+            return rejected(here, RejectionReason.REQUEST_TOO_OLD, 0);
         }
-        if (requests.isFullFor(request, settings.maxRememberedRequests())) {
-            return rejected(here, Rejection.TOO_MANY_REQUESTS_REMEMBERED, settings.maxRememberedRequests());
+        if (requests.isFullFor(request, settings.maxStoredRequests())) {
+            return rejected(here, RejectionReason.TOO_MANY_REQUESTS_REMEMBERED, settings.maxStoredRequests());
         }
-        if (isPast(command)) {
-            return rejected(here, Rejection.DEADLINE_PASSED, command.notAfterMillis());
+        if (isPastDeadline(command)) {
+            return rejected(here, RejectionReason.DEADLINE_PASSED, command.notAfterMillis());
         }
-        Applied applied = execute(command, here);
-        requests.remember(request, fingerprint, applied.result(), settings.requestWindowMillis());
+        ApplyResult applied = execute(command, here);
+        requests.store(request, fingerprint, applied.result(), settings.requestWindowMillis());
         return applied;
     }
 
@@ -138,39 +139,39 @@ public final class RegistryState implements ReplicatedState {
         return new Fingerprint(0).add(logged.command().asAppliedAt(level)).value();
     }
 
-    private Applied execute(LoggedCommand command, Position here) {
-        if (isPast(command)) {
-            return rejected(here, Rejection.DEADLINE_PASSED, command.notAfterMillis());
+    private ApplyResult execute(LoggedCommand command, CommandPosition here) {
+        if (isPastDeadline(command)) {
+            return rejected(here, RejectionReason.DEADLINE_PASSED, command.notAfterMillis());
         }
-        Execution execution = new Execution(
+        CommandExecution execution = new CommandExecution(
                 catalog,
                 leases,
                 overrides,
-                governor,
+                preservation,
                 grants,
                 settings,
                 graceUntilMillis,
-                begunTerm,
-                agreement,
+                startedTerm,
+                comparison,
                 featureLevel,
                 here,
                 term);
-        Outcome outcome = command.command().asAppliedAt(featureLevel).accept(execution);
+        CommandOutcome outcome = command.command().asAppliedAt(featureLevel).accept(execution);
         settings = execution.settings();
-        moveForgottenUntil();
+        advanceRequestCutoff();
         graceUntilMillis = execution.graceUntilMillis();
-        begunTerm = execution.begunTerm();
-        agreement = execution.agreement();
+        startedTerm = execution.startedTerm();
+        comparison = execution.comparison();
         featureLevel = execution.featureLevel();
         ChangeSet changes = execution.changes();
         if (changes != null) {
             revision = changes.revision();
-            if (featureLevel >= FeatureLevel.RIGHTS) {
-                history.keep(changes, Grants.callerOf(command), wallMillis);
+            if (featureLevel >= FeatureLevel.ACCESS_CONTROL) {
+                history.append(changes, GrantTable.callerOf(command), wallMillis);
             }
         }
-        Position after = new Position(revision, here.logIndex(), here.commandIndex(), here.timeMillis());
-        return new Applied(new Result(after, outcome), changes);
+        CommandPosition after = new CommandPosition(revision, here.logIndex(), here.commandIndex(), here.timeMillis());
+        return new ApplyResult(new CommandResult(after, outcome), changes);
     }
 
     /**
@@ -186,11 +187,11 @@ public final class RegistryState implements ReplicatedState {
                 timeMillis,
                 leases.nextId(),
                 graceUntilMillis,
-                begunTerm,
-                forgottenUntilMillis,
+                startedTerm,
+                requestCutoffMillis,
                 settings,
                 featureLevel,
-                leases.foundingId());
+                leases.bootstrapId());
         return new StateImage(
                 scalars,
                 catalog.services(),
@@ -198,13 +199,13 @@ public final class RegistryState implements ReplicatedState {
                 leases.leases(),
                 leases.replaced(),
                 overrides.map(),
-                governor.lapses(),
-                governor.holds(),
+                preservation.expiries(),
+                preservation.preserved(),
                 requests.clients(),
                 requests.requests(),
-                agreement,
+                comparison,
                 grants.access(),
-                history.deeds(),
+                history.records(),
                 digest());
     }
 
@@ -215,17 +216,17 @@ public final class RegistryState implements ReplicatedState {
                 .add(timeMillis)
                 .add(leases.nextId())
                 .add(graceUntilMillis)
-                .add(begunTerm)
-                .add(forgottenUntilMillis)
+                .add(startedTerm)
+                .add(requestCutoffMillis)
                 .add(settings)
-                .add(agreement)
+                .add(comparison)
                 .value();
         return scalars
-                + raised()
+                + featureLevelDigest()
                 + catalog.sum()
                 + leases.sum()
                 + overrides.sum()
-                + governor.sum()
+                + preservation.sum()
                 + requests.sum()
                 + grants.sum()
                 + history.sum();
@@ -234,7 +235,7 @@ public final class RegistryState implements ReplicatedState {
     /**
      * Returns the feature level's contribution to the state digest. It is 0 at the first level, to match versions without feature levels.
      */
-    private long raised() {
+    private long featureLevelDigest() {
         return featureLevel == FeatureLevel.FIRST
                 ? 0
                 : new Fingerprint(FEATURE_LEVEL).add(featureLevel).value();
@@ -244,11 +245,11 @@ public final class RegistryState implements ReplicatedState {
      * Advances the time up to which requests are rejected as too old. It is stored rather than computed from the deduplication window, so
      * that a request discarded under a short window is still rejected after the window grows.
      */
-    private void moveForgottenUntil() {
-        forgottenUntilMillis = Math.max(forgottenUntilMillis, timeMillis - settings.requestWindowMillis());
+    private void advanceRequestCutoff() {
+        requestCutoffMillis = Math.max(requestCutoffMillis, timeMillis - settings.requestWindowMillis());
     }
 
-    private boolean isPast(LoggedCommand command) {
+    private boolean isPastDeadline(LoggedCommand command) {
         return command.notAfterMillis() != LoggedCommand.NO_LIMIT && timeMillis > command.notAfterMillis();
     }
 
@@ -256,11 +257,11 @@ public final class RegistryState implements ReplicatedState {
      * Returns true as soon as a request's outcome may have been discarded, because a retry is then indistinguishable from a new request.
      */
     private boolean isTooOld(RequestId request) {
-        return request.issuedAtMillis() != RequestId.ISSUED_UNKNOWN && request.issuedAtMillis() <= forgottenUntilMillis;
+        return request.issuedAtMillis() != RequestId.ISSUED_UNKNOWN && request.issuedAtMillis() <= requestCutoffMillis;
     }
 
-    private static Applied rejected(Position here, Rejection reason, long detail) {
-        return new Applied(new Result(here, new Outcome.Rejected(reason, detail)), null);
+    private static ApplyResult rejected(CommandPosition here, RejectionReason reason, long detail) {
+        return new ApplyResult(new CommandResult(here, new CommandOutcome.Rejected(reason, detail)), null);
     }
 
     /**
@@ -268,5 +269,6 @@ public final class RegistryState implements ReplicatedState {
      *
      * @param changes null if the command changed nothing, and for a deduplicated retry
      */
-    public record Applied(Result result, @Nullable ChangeSet changes) {}
+    public record ApplyResult(
+            CommandResult result, @Nullable ChangeSet changes) {}
 }

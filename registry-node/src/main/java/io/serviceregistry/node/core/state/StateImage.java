@@ -1,9 +1,9 @@
 package io.serviceregistry.node.core.state;
 
-import io.serviceregistry.node.core.access.Access;
+import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.Deed;
 import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.HistoryRecord;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
@@ -21,16 +21,16 @@ public record StateImage(
         Scalars scalars,
         TreePMap<ServiceKey, Service> services,
         int instances,
-        IdMap<Lease> leases,
+        PersistentIdMap<Lease> leases,
         TreePMap<Long, ReplacedLease> replacedLeases,
         TreePMap<OverrideScope, StatusOverride> overrides,
-        TreePMap<Long, Lapse> lapses,
-        TreePMap<ServiceKey, Hold> holds,
-        TreePMap<String, Client> clients,
-        TreePMap<RememberedRequest.Key, RememberedRequest> requests,
-        Agreement agreement,
-        Access access,
-        TreePMap<Long, Deed> history,
+        TreePMap<Long, RecentExpiry> expiries,
+        TreePMap<ServiceKey, PreservedService> preserved,
+        TreePMap<String, ClientSession> clients,
+        TreePMap<CompletedRequest.Key, CompletedRequest> requests,
+        DigestComparison comparison,
+        AccessPolicy access,
+        TreePMap<Long, HistoryRecord> history,
         long digest) {
     /**
      * The single-valued fields of the replicated state.
@@ -39,9 +39,9 @@ public record StateImage(
      * @param logIndex the index of the last applied entry
      * @param timeMillis the registry time
      * @param graceUntilMillis the end of the new leader's grace period, which delays lease expiry by up to one TTL
-     * @param begunTerm the term of the last {@code BeginTerm} command that took effect
-     * @param forgottenUntilMillis outcomes of requests issued at or before this time may have been discarded
-     * @param foundingId the first lease id that the cluster derived from its clock; 0 until {@code FoundCluster} is applied
+     * @param startedTerm the term of the last {@code BeginTerm} command that took effect
+     * @param requestCutoffMillis outcomes of requests issued at or before this time may have been discarded
+     * @param bootstrapId the first lease id that the cluster derived from its clock; 0 until {@code FoundCluster} is applied
      */
     public record Scalars(
             long term,
@@ -50,11 +50,11 @@ public record StateImage(
             long timeMillis,
             long nextLeaseId,
             long graceUntilMillis,
-            long begunTerm,
-            long forgottenUntilMillis,
+            long startedTerm,
+            long requestCutoffMillis,
             ClusterSettings settings,
             int featureLevel,
-            long foundingId) {}
+            long bootstrapId) {}
 
     /** Returns the state before the first log entry. */
     public static StateImage empty() {
@@ -62,15 +62,15 @@ public record StateImage(
                 new Scalars(0, 0, 0, 0, 1, 0, 0, 0, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0),
                 TreePMap.empty(),
                 0,
-                IdMap.empty(),
+                PersistentIdMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
                 TreePMap.empty(),
-                Agreement.NONE,
-                Access.UNUSED,
+                DigestComparison.NONE,
+                AccessPolicy.INITIAL,
                 TreePMap.empty(),
                 0);
     }
@@ -84,8 +84,8 @@ public record StateImage(
     }
 
     /** Returns the cluster's bootstrap id, or 0 if it has none yet. */
-    public long foundingId() {
-        return scalars.foundingId();
+    public long bootstrapId() {
+        return scalars.bootstrapId();
     }
 
     /** Returns the registry time of this state. */

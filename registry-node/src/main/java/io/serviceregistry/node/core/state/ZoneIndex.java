@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class ZoneIndex {
     private final SortedMap<ZoneKey, SortedMap<ServiceKey, Integer>> counts = new TreeMap<>();
 
-    /** Updates the index after an instance changed. {@code former} is null if it was added, and {@code now} is null if it was removed. */
-    void moved(ServiceKey service, @Nullable Instance former, @Nullable Instance now) {
-        String from = former == null ? "" : former.spec().zone();
+    /** Updates the index after an instance changed. {@code previous} is null if it was added, and {@code now} is null if it was removed. */
+    void onInstanceChanged(ServiceKey service, @Nullable Instance previous, @Nullable Instance now) {
+        String from = previous == null ? "" : previous.spec().zone();
         String to = now == null ? "" : now.spec().zone();
         if (!from.equals(to)) {
             add(service, from, -1);
@@ -34,13 +34,13 @@ final class ZoneIndex {
         byZone.forEach((zone, count) -> add(service, zone, count));
     }
 
-    private void add(ServiceKey service, String zone, int more) {
+    private void add(ServiceKey service, String zone, int delta) {
         if (zone.isEmpty()) {
             return;
         }
         ZoneKey key = new ZoneKey(service.namespace(), zone);
         SortedMap<ServiceKey, Integer> services = counts.computeIfAbsent(key, none -> new TreeMap<>());
-        services.merge(service, more, (a, b) -> a + b == 0 ? null : a + b);
+        services.merge(service, delta, (a, b) -> a + b == 0 ? null : a + b);
         if (services.isEmpty()) {
             counts.remove(key);
         }

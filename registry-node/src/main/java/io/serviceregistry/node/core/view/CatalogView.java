@@ -6,7 +6,7 @@ import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.Lease;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.state.IdMap;
+import io.serviceregistry.node.core.state.PersistentIdMap;
 import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
@@ -55,11 +55,11 @@ public record CatalogView(StateImage image) {
     }
 
     /** Returns a page of a namespace's services in name order, counting only those that match the predicate. */
-    public List<Service> services(String namespace, String after, int limit, Predicate<ServiceKey> shown) {
+    public List<Service> services(String namespace, String after, int limit, Predicate<ServiceKey> visible) {
         List<Service> page = new ArrayList<>();
         ServiceKey key = image.services().higherKey(new ServiceKey(namespace, after));
         while (key != null && key.namespace().equals(namespace) && page.size() < limit) {
-            if (shown.test(key)) {
+            if (visible.test(key)) {
                 page.add(image.services().get(key));
             }
             key = image.services().higherKey(key);
@@ -86,25 +86,25 @@ public record CatalogView(StateImage image) {
                 image.scalars(),
                 image.services(),
                 image.instances(),
-                IdMap.empty(),
+                PersistentIdMap.empty(),
                 TreePMap.empty(),
                 image.overrides(),
-                image.lapses(),
-                image.holds(),
+                image.expiries(),
+                image.preserved(),
                 TreePMap.empty(),
                 TreePMap.empty(),
-                image.agreement(),
+                image.comparison(),
                 image.access(),
                 TreePMap.empty(),
                 image.digest()));
     }
 
     /** Returns true if the namespace has a service whose name starts with the given prefix. */
-    public boolean hasServiceBeginning(ServiceKey beginning) {
-        ServiceKey next = image.services().ceilingKey(beginning);
+    public boolean hasServiceWithPrefix(ServiceKey prefix) {
+        ServiceKey next = image.services().ceilingKey(prefix);
         return next != null
-                && next.namespace().equals(beginning.namespace())
-                && next.service().startsWith(beginning.service());
+                && next.namespace().equals(prefix.namespace())
+                && next.service().startsWith(prefix.service());
     }
 
     /** Returns the keys of all instances in a namespace, oldest registration first. */
@@ -117,12 +117,12 @@ public record CatalogView(StateImage image) {
     }
 
     /** Returns true if the service is in self-preservation. */
-    public boolean holds(ServiceKey service) {
-        return image.holds().containsKey(service);
+    public boolean isPreserved(ServiceKey service) {
+        return image.preserved().containsKey(service);
     }
 
     /** Returns the number of registered instances in the scope of a status override. */
-    public int registered(OverrideScope scope) {
+    public int countInstances(OverrideScope scope) {
         return scope.map(
                 instance -> find(instance).isPresent() ? 1 : 0,
                 service -> findService(service)
@@ -140,7 +140,7 @@ public record CatalogView(StateImage image) {
     }
 
     /** Returns the cluster's bootstrap id, or 0 if it has none yet. */
-    public long foundingId() {
-        return image.foundingId();
+    public long bootstrapId() {
+        return image.bootstrapId();
     }
 }

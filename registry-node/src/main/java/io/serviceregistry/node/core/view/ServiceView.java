@@ -4,7 +4,7 @@ import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.StatusOverride;
-import io.serviceregistry.node.core.state.Lapse;
+import io.serviceregistry.node.core.state.RecentExpiry;
 import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
@@ -21,20 +21,20 @@ import org.pcollections.TreePMap;
 public final class ServiceView {
     private final Service service;
     private final TreePMap<OverrideScope, StatusOverride> overrides;
-    private final boolean held;
+    private final boolean preserved;
     /** The recorded lease expiries. Empty unless the service is in self-preservation, because they have no effect on reads otherwise. */
-    private final TreePMap<Long, Lapse> lapses;
+    private final TreePMap<Long, RecentExpiry> expiries;
 
     ServiceView(StateImage image, Service service) {
         this.service = service;
         this.overrides = image.overrides();
-        this.held = image.holds().containsKey(service.key());
-        this.lapses = held ? image.lapses() : TreePMap.empty();
+        this.preserved = image.preserved().containsKey(service.key());
+        this.expiries = preserved ? image.expiries() : TreePMap.empty();
     }
 
     /** Returns true if the service is in self-preservation. */
-    public boolean held() {
-        return held;
+    public boolean preserved() {
+        return preserved;
     }
 
     /** Returns the service's instances, sorted by id. */
@@ -59,15 +59,15 @@ public final class ServiceView {
      * imply a difference, because equal objects may have been created twice.
      */
     @SuppressWarnings("ReferenceEquality")
-    public boolean isMadeOfTheSameAs(ServiceView other) {
+    public boolean isIdenticalTo(ServiceView other) {
         return service == other.service
                 && overrides == other.overrides
-                && held == other.held
-                && (!held || lapses == other.lapses);
+                && preserved == other.preserved
+                && (!preserved || expiries == other.expiries);
     }
 
     private InstanceView view(Instance instance) {
-        boolean kept = held && instance.lapsed() && lapses.containsKey(instance.leaseId());
-        return new InstanceView(instance, StatusOverride.holding(overrides, instance.spec()), kept);
+        boolean retained = preserved && instance.expired() && expiries.containsKey(instance.leaseId());
+        return new InstanceView(instance, StatusOverride.effectiveFor(overrides, instance.spec()), retained);
     }
 }

@@ -9,19 +9,19 @@ import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static io.serviceregistry.node.testkit.Fixtures.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.access.Verb;
+import io.serviceregistry.node.core.access.AccessVerb;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.DigestReport;
 import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.model.InstanceOrigin;
 import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.model.Origin;
 import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.StateReport;
-import io.serviceregistry.node.core.model.Status;
+import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
-import io.serviceregistry.node.testkit.Gates;
-import io.serviceregistry.node.testkit.Variants;
+import io.serviceregistry.node.testkit.SingleFieldVariants;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -37,36 +37,36 @@ class CommandFingerprintTest {
                     key("payments/i-3"),
                     1,
                     2,
-                    Status.UP,
+                    DeclaredStatus.UP,
                     metadata("version", "1"),
                     List.of(check("disk", CheckStatus.PASSING)),
                     3),
-            new UpdateInstance(key("payments/i-3"), 1, 2, Status.UP, new TreeMap<>(), null, 3),
-            new UpdateInstance(key("payments/i-3"), 1, 2, Status.UP, null, List.of(), 3),
+            new UpdateInstance(key("payments/i-3"), 1, 2, DeclaredStatus.UP, new TreeMap<>(), null, 3),
+            new UpdateInstance(key("payments/i-3"), 1, 2, DeclaredStatus.UP, null, List.of(), 3),
             new DeregisterInstance(key("payments/i-3"), 1),
             new ExpireLeases(1, List.of(new LeaseRef(1, 2), new LeaseRef(3, 4))),
             new BeginTerm(1),
             new AdoptSettings(ClusterSettings.DEFAULT),
-            new SetOverride(OverrideScope.of(key("payments/i-3")), Status.DOWN, "why", "who", 1_000),
+            new SetOverride(OverrideScope.of(key("payments/i-3")), DeclaredStatus.DOWN, "why", "who", 1_000),
             new ClearOverride(OverrideScope.of(key("payments/i-3"))),
-            new SetOverride(OverrideScope.of(service("payments")), Status.DOWN, "why", "who", 1_000),
+            new SetOverride(OverrideScope.of(service("payments")), DeclaredStatus.DOWN, "why", "who", 1_000),
             new ClearOverride(OverrideScope.of(service("payments"))),
-            new SetOverride(zone("payments"), Status.DOWN, "why", "who", 1_000),
+            new SetOverride(zone("payments"), DeclaredStatus.DOWN, "why", "who", 1_000),
             new ClearOverride(zone("payments")),
             new ReleaseHold(service("payments")),
             new EndDue(1),
             new Barrier(),
-            new CompareStates(1, 2, List.of(new StateReport("n1", 3L), new StateReport("n2", 4L))),
+            new CompareStates(1, 2, List.of(new DigestReport("n1", 3L), new DigestReport("n2", 4L))),
             new RaiseFeatureLevel(1, 2),
             new FoundCluster(1),
-            new SetGrant("token:a", List.of(Gates.rule(Verb.DISCOVER, "payments")), "why", 1_000L, "hash"),
+            new SetGrant("token:a", List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "payments")), "why", 1_000L, "hash"),
             new RevokeGrant("token:a"),
             new SetClosed(true),
             Fixtures.register(spec("payments/i-3").toBuilder()
                     .checks(List.of(Fixtures.probed("ready", CheckStatus.PASSING, Fixtures.probe("/"), 5)))
-                    .origin(new Origin("door", "{}"))
+                    .origin(new InstanceOrigin("door", "{}"))
                     .build()),
-            new UpdateInstance(key("payments/i-3"), 1, 2, null, null, null, 3, Origin.NONE),
+            new UpdateInstance(key("payments/i-3"), 1, 2, null, null, null, 3, InstanceOrigin.NONE),
             new ReportCheck(key("payments/i-3"), 1, "ready", CheckStatus.PASSING, "ok", Fixtures.probe("/")),
             new RemoveCritical(1, List.of(2L, 4L)));
 
@@ -75,23 +75,23 @@ class CommandFingerprintTest {
             List.of(renew(), renew(1), renew(2), renew(1, 2), renew(1, 3), renew(1, 2, 3));
 
     @Test
-    void isAnotherForEveryOtherCommand() {
+    void differsBetweenDifferentCommands() {
         Map<Long, Command> seen = new TreeMap<>();
         for (Command command : COMMANDS) {
-            note(seen, command);
-            Variants.of(command, name -> false).values().forEach(variant -> note(seen, variant));
+            assertUnique(seen, command);
+            SingleFieldVariants.of(command, name -> false).values().forEach(variant -> assertUnique(seen, variant));
         }
-        RENEWALS.forEach(renewal -> note(seen, renewal));
+        RENEWALS.forEach(renewal -> assertUnique(seen, renewal));
         assertThat(seen).hasSizeGreaterThan(80);
     }
 
     @Test
-    void isLookedAtForEveryCommand() {
+    void coversEveryCommandType() {
         assertThat(Arrays.asList(Command.class.getPermittedSubclasses()))
                 .allMatch(type -> type == RenewLeases.class || COMMANDS.stream().anyMatch(type::isInstance));
     }
 
-    private static void note(Map<Long, Command> seen, Command command) {
+    private static void assertUnique(Map<Long, Command> seen, Command command) {
         Command other = seen.put(new Fingerprint(0).add(command).value(), command);
         assertThat(other == null ? command : other)
                 .as("the command with the same fingerprint")

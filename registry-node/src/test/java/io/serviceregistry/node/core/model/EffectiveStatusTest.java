@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how lease expiry, status override, health checks and reported status combine into the effective status. */
 class EffectiveStatusTest {
-    private static final Moment THEN = new Moment(1, 1_000);
+    private static final ChangeStamp THEN = new ChangeStamp(1, 1_000);
 
     @Test
-    void isWhatTheInstanceReportsWhenNothingSpeaksAgainstIt() {
-        for (Status status : Status.values()) {
+    void isTheReportedStatusByDefault() {
+        for (DeclaredStatus status : DeclaredStatus.values()) {
             assertThat(of(status, null)).isEqualTo(status.effective());
             assertThat(of(status, null, PASSING)).isEqualTo(status.effective());
         }
@@ -27,25 +27,25 @@ class EffectiveStatusTest {
 
     @Test
     void isDownWhenACheckIsCritical() {
-        for (Status status : Status.values()) {
+        for (DeclaredStatus status : DeclaredStatus.values()) {
             assertThat(of(status, null, PASSING, CRITICAL, WARNING)).isEqualTo(EffectiveStatus.DOWN);
         }
     }
 
     @Test
-    void isWarnWhenACheckWarnsOfAnInstanceThatIsUp() {
-        assertThat(of(Status.UP, null, PASSING, WARNING)).isEqualTo(EffectiveStatus.WARN);
-        assertThat(of(Status.DRAINING, null, WARNING)).isEqualTo(EffectiveStatus.DRAINING);
-        assertThat(of(Status.STARTING, null, WARNING)).isEqualTo(EffectiveStatus.STARTING);
+    void isWarnWhenTheInstanceIsUpAndACheckWarns() {
+        assertThat(of(DeclaredStatus.UP, null, PASSING, WARNING)).isEqualTo(EffectiveStatus.WARN);
+        assertThat(of(DeclaredStatus.DRAINING, null, WARNING)).isEqualTo(EffectiveStatus.DRAINING);
+        assertThat(of(DeclaredStatus.STARTING, null, WARNING)).isEqualTo(EffectiveStatus.STARTING);
     }
 
     @Test
-    void isLoweredByAnOverrideAndNeverRaised() {
-        assertThat(of(Status.UP, Status.DRAINING, WARNING)).isEqualTo(EffectiveStatus.DRAINING);
-        assertThat(of(Status.UP, Status.UP, WARNING)).isEqualTo(EffectiveStatus.WARN);
-        assertThat(of(Status.UP, Status.DRAINING, CRITICAL)).isEqualTo(EffectiveStatus.DOWN);
-        for (Status reported : Status.values()) {
-            for (Status override : Status.values()) {
+    void isOnlyMadeWorseByAnOverride() {
+        assertThat(of(DeclaredStatus.UP, DeclaredStatus.DRAINING, WARNING)).isEqualTo(EffectiveStatus.DRAINING);
+        assertThat(of(DeclaredStatus.UP, DeclaredStatus.UP, WARNING)).isEqualTo(EffectiveStatus.WARN);
+        assertThat(of(DeclaredStatus.UP, DeclaredStatus.DRAINING, CRITICAL)).isEqualTo(EffectiveStatus.DOWN);
+        for (DeclaredStatus reported : DeclaredStatus.values()) {
+            for (DeclaredStatus override : DeclaredStatus.values()) {
                 assertThat(of(reported, override))
                         .isGreaterThanOrEqualTo(reported.effective())
                         .isGreaterThanOrEqualTo(override.effective())
@@ -55,10 +55,10 @@ class EffectiveStatusTest {
     }
 
     @Test
-    void isLapsedWhateverElseIsSaid() {
-        for (Status reported : Status.values()) {
-            for (Status override : Status.values()) {
-                Instance lapsed = instance(reported, List.of()).lapsed(THEN);
+    void leaseExpiryTakesPrecedence() {
+        for (DeclaredStatus reported : DeclaredStatus.values()) {
+            for (DeclaredStatus override : DeclaredStatus.values()) {
+                Instance lapsed = instance(reported, List.of()).expired(THEN);
                 assertThat(EffectiveStatus.of(lapsed, override(override))).isEqualTo(EffectiveStatus.LAPSED);
             }
         }
@@ -71,20 +71,21 @@ class EffectiveStatusTest {
                 .containsExactly(EffectiveStatus.UP, EffectiveStatus.WARN);
     }
 
-    private static EffectiveStatus of(Status reported, @Nullable Status override, CheckStatus... checks) {
-        List<Check> named = new ArrayList<>();
+    private static EffectiveStatus of(
+            DeclaredStatus reported, @Nullable DeclaredStatus override, CheckStatus... checks) {
+        List<HealthCheck> named = new ArrayList<>();
         for (CheckStatus status : checks) {
             named.add(check("check-" + named.size(), status));
         }
         return EffectiveStatus.of(instance(reported, named), override == null ? null : override(override));
     }
 
-    private static Instance instance(Status reported, List<Check> checks) {
+    private static Instance instance(DeclaredStatus reported, List<HealthCheck> checks) {
         InstanceSpec spec = spec("payments/i-3").withStatus(reported).withChecks(checks);
         return Instance.registered(spec, 1, THEN, ChangeReason.REGISTERED);
     }
 
-    private static StatusOverride override(Status status) {
+    private static StatusOverride override(DeclaredStatus status) {
         return new StatusOverride(OverrideScope.of(key("payments/i-3")), status, "", "", StatusOverride.NEVER);
     }
 }

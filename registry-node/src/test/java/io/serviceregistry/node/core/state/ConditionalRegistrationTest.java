@@ -3,22 +3,22 @@ package io.serviceregistry.node.core.state;
 import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.command.Outcome;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RegisterInstance;
 import io.serviceregistry.node.core.command.RegisterInstance.Condition;
-import io.serviceregistry.node.core.command.Rejection;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.testkit.LoggedRegistry;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.Test;
 
 /** Tests registration with an expected revision, which the read-modify-write calls of the Consul and Eureka APIs use. */
 class ConditionalRegistrationTest {
     private static final String INSTANCE = "payments/i-1";
 
-    private final LoggedRegistry registry = LoggedRegistry.started();
+    private final StateMachineDriver registry = StateMachineDriver.started();
 
     @Test
     void onlyTheFirstOfTwoWritersThatReadTheSameRevisionSucceeds() {
@@ -26,17 +26,18 @@ class ConditionalRegistrationTest {
         registry.register(INSTANCE);
         long read = registry.revision();
 
-        assertThat(registry.apply(registerAt(read, 7))).isInstanceOf(Outcome.Registered.class);
+        assertThat(registry.apply(registerAt(read, 7))).isInstanceOf(CommandOutcome.Registered.class);
         assertThat(registry.apply(registerAt(read, 8)))
-                .isEqualTo(new Outcome.Rejected(Rejection.REVISION_MISMATCH, read + 1));
+                .isEqualTo(new CommandOutcome.Rejected(RejectionReason.REVISION_MISMATCH, read + 1));
         assertThat(registry.instance(INSTANCE).instance().spec().weight()).isEqualTo(7);
     }
 
     @Test
-    void anInstanceThatIsGoneDoesNotComeBack() {
+    void doesNotRecreateARemovedInstance() {
         raiseTo(FeatureLevel.CONDITIONAL_REGISTRATION);
 
-        assertThat(registry.apply(registerAt(1, 7))).isEqualTo(Outcome.rejected(Rejection.INSTANCE_NOT_FOUND));
+        assertThat(registry.apply(registerAt(1, 7)))
+                .isEqualTo(CommandOutcome.rejected(RejectionReason.INSTANCE_NOT_FOUND));
     }
 
     /** Released nodes at level 5 ignored the expected revision, and their logs must replay to the same state. */
@@ -44,8 +45,8 @@ class ConditionalRegistrationTest {
     void level5IgnoresTheExpectedRevision() {
         raiseTo(FeatureLevel.PROBES);
 
-        assertThat(registry.apply(registerAt(99, 7))).isInstanceOf(Outcome.Registered.class);
-        assertThat(registry.apply(registerAt(99, 8))).isInstanceOf(Outcome.Registered.class);
+        assertThat(registry.apply(registerAt(99, 7))).isInstanceOf(CommandOutcome.Registered.class);
+        assertThat(registry.apply(registerAt(99, 8))).isInstanceOf(CommandOutcome.Registered.class);
         assertThat(registry.instance(INSTANCE).instance().spec().weight()).isEqualTo(8);
     }
 
@@ -53,10 +54,10 @@ class ConditionalRegistrationTest {
     void aRetryAfterTheLevelWasRaisedGetsTheFirstOutcome() {
         raiseTo(FeatureLevel.PROBES);
         RequestId request = new RequestId("client", 1, 1, RequestId.ISSUED_UNKNOWN);
-        Result first = registry.request(request, registerAt(99, 7)).result();
+        CommandResult first = registry.request(request, registerAt(99, 7)).result();
         raiseTo(FeatureLevel.CONDITIONAL_REGISTRATION);
 
-        assertThat(first.outcome()).isInstanceOf(Outcome.Registered.class);
+        assertThat(first.outcome()).isInstanceOf(CommandOutcome.Registered.class);
         assertThat(registry.request(request, registerAt(99, 7)).result()).isEqualTo(first);
     }
 

@@ -2,32 +2,32 @@ package io.serviceregistry.node.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.command.Outcome;
+import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.testkit.LoggedRegistry;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the cluster's feature level is raised and persisted. */
 class FeatureLevelTest {
-    private final LoggedRegistry registry = LoggedRegistry.started();
+    private final StateMachineDriver registry = StateMachineDriver.started();
 
     @Test
-    void beginsAtTheFirst() {
+    void startsAtTheFirstLevel() {
         assertThat(registry.image().featureLevel()).isEqualTo(FeatureLevel.FIRST);
     }
 
     @Test
-    void risesByTheLeadersWordAndIsNoChangeOfTheCatalog() {
+    void isRaisedByTheLeaderWithoutChangingTheRevision() {
         long revision = registry.image().revision();
-        assertThat(registry.apply(new RaiseFeatureLevel(registry.term(), 3))).isEqualTo(Outcome.DONE);
+        assertThat(registry.apply(new RaiseFeatureLevel(registry.term(), 3))).isEqualTo(CommandOutcome.DONE);
         assertThat(registry.image().featureLevel()).isEqualTo(3);
         assertThat(registry.image().revision()).isEqualTo(revision);
         assertThat(registry.lastChanges()).isEmpty();
     }
 
     @Test
-    void neverFalls() {
+    void neverDecreases() {
         registry.apply(new RaiseFeatureLevel(registry.term(), 3));
         registry.apply(new RaiseFeatureLevel(registry.term(), 2));
         registry.apply(new RaiseFeatureLevel(registry.term(), -1));

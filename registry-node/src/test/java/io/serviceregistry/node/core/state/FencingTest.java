@@ -6,15 +6,15 @@ import static io.serviceregistry.node.testkit.Fixtures.registerIfAbsent;
 import static io.serviceregistry.node.testkit.Fixtures.updateStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.command.Outcome;
-import io.serviceregistry.node.core.command.Rejection;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.UpdateInstance;
 import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.model.EffectiveStatus;
 import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.testkit.Fixtures;
-import io.serviceregistry.node.testkit.LoggedRegistry;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -23,61 +23,61 @@ import org.junit.jupiter.api.Test;
 class FencingTest {
     private static final String INSTANCE = "payments/i-3";
 
-    private final LoggedRegistry registry = LoggedRegistry.started();
+    private final StateMachineDriver registry = StateMachineDriver.started();
 
     @Nested
     class WhenAnInstanceIsRegisteredAgain {
-        private final LeaseRef former = registry.register(INSTANCE);
+        private final LeaseRef previous = registry.register(INSTANCE);
         private final LeaseRef newer = registry.register(INSTANCE);
 
         @Test
-        void theNewerLeaseHoldsIt() {
-            assertThat(newer.id()).isGreaterThan(former.id());
+        void theNewerLeaseOwnsIt() {
+            assertThat(newer.id()).isGreaterThan(previous.id());
             assertThat(registry.instance(INSTANCE).instance().leaseId()).isEqualTo(newer.id());
             assertThat(registry.instance(INSTANCE).instance().reason()).isEqualTo(ChangeReason.REPLACED);
             assertThat(registry.image().leases()).containsOnlyKeys(newer.id());
         }
 
         @Test
-        void theFormerHolderChangesNothingAnyMore() {
-            registry.apply(updateStatus(INSTANCE, former.id(), Status.DOWN));
-            registry.apply(deregister(INSTANCE, former.id()));
-            registry.renew(former);
-            registry.expire(former);
+        void theOldLeaseCanNoLongerChangeIt() {
+            registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredStatus.DOWN));
+            registry.apply(deregister(INSTANCE, previous.id()));
+            registry.renew(previous);
+            registry.expire(previous);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
             assertThat(registry.revision()).isEqualTo(2);
         }
 
         @Test
-        void theFormerHolderIsToldThatItWasReplaced() {
-            assertThat(registry.renew(former).replaced()).containsExactly(former.id());
-            assertThat(registry.apply(updateStatus(INSTANCE, former.id(), Status.DOWN)))
-                    .isEqualTo(new Outcome.Rejected(Rejection.LEASE_REPLACED, newer.id()));
-            assertThat(registry.apply(deregister(INSTANCE, former.id())))
-                    .isEqualTo(new Outcome.Rejected(Rejection.LEASE_REPLACED, newer.id()));
-            assertThat(registry.apply(registerAgain(INSTANCE, former.id())))
-                    .isEqualTo(new Outcome.Rejected(Rejection.LEASE_REPLACED, newer.id()));
+        void theOldLeaseIsReportedAsReplaced() {
+            assertThat(registry.renew(previous).replaced()).containsExactly(previous.id());
+            assertThat(registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredStatus.DOWN)))
+                    .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, newer.id()));
+            assertThat(registry.apply(deregister(INSTANCE, previous.id())))
+                    .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, newer.id()));
+            assertThat(registry.apply(registerAgain(INSTANCE, previous.id())))
+                    .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, newer.id()));
         }
 
         @Test
-        void theFormerHolderIsToldSoAlsoWhenTheNewerOneIsGone() {
+        void theOldLeaseIsReportedAsReplacedEvenAfterDeregistration() {
             registry.apply(deregister(INSTANCE, newer.id()));
             registry.restart();
-            assertThat(registry.renew(former).replaced()).containsExactly(former.id());
-            assertThat(registry.apply(updateStatus(INSTANCE, former.id(), Status.DOWN)))
-                    .isEqualTo(Outcome.rejected(Rejection.LEASE_REPLACED));
-            assertThat(registry.apply(deregister(INSTANCE, former.id())))
-                    .isEqualTo(Outcome.rejected(Rejection.LEASE_REPLACED));
-            assertThat(registry.apply(registerAgain(INSTANCE, former.id())))
-                    .isEqualTo(Outcome.rejected(Rejection.LEASE_REPLACED));
+            assertThat(registry.renew(previous).replaced()).containsExactly(previous.id());
+            assertThat(registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredStatus.DOWN)))
+                    .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_REPLACED));
+            assertThat(registry.apply(deregister(INSTANCE, previous.id())))
+                    .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_REPLACED));
+            assertThat(registry.apply(registerAgain(INSTANCE, previous.id())))
+                    .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_REPLACED));
             assertThat(registry.find(INSTANCE)).isNull();
         }
 
         @Test
-        void anExpiryOfTheFormerLeaseDoesNotTouchTheNewer() {
+        void expiringTheOldLeaseDoesNotAffectTheNewOne() {
             registry.advance(Fixtures.TTL_MILLIS); // both leases were granted at the same registry time
             registry.renew(newer);
-            registry.expire(former, newer);
+            registry.expire(previous, newer);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
         }
     }
@@ -87,28 +87,29 @@ class FencingTest {
         private final LeaseRef removed = registry.register(INSTANCE);
 
         @Test
-        void theHolderOfARemovedInstanceMayRegisterAgain() {
+        void aRemovedInstanceCanReregister() {
             registry.apply(deregister(INSTANCE, removed.id()));
             assertThat(registry.renew(removed).unknown()).containsExactly(removed.id());
-            assertThat(registry.apply(registerAgain(INSTANCE, removed.id()))).isInstanceOf(Outcome.Registered.class);
+            assertThat(registry.apply(registerAgain(INSTANCE, removed.id())))
+                    .isInstanceOf(CommandOutcome.Registered.class);
         }
 
         @Test
-        void theHolderOfARemovedInstanceIsRefusedWhenANewerLeaseHoldsIt() {
+        void reregistrationIsRejectedIfANewerLeaseExists() {
             registry.apply(deregister(INSTANCE, removed.id()));
             LeaseRef newer = registry.register(INSTANCE);
             assertThat(registry.renew(removed).unknown()).containsExactly(removed.id());
             assertThat(registry.apply(registerAgain(INSTANCE, removed.id())))
-                    .isEqualTo(new Outcome.Rejected(Rejection.LEASE_REPLACED, newer.id()));
+                    .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, newer.id()));
         }
 
         @Test
-        void updateAndDeregisterSayUnknown() {
+        void updateAndDeregisterReturnLeaseUnknown() {
             registry.apply(deregister(INSTANCE, removed.id()));
-            assertThat(registry.apply(updateStatus(INSTANCE, removed.id(), Status.DOWN)))
-                    .isEqualTo(Outcome.rejected(Rejection.LEASE_UNKNOWN));
+            assertThat(registry.apply(updateStatus(INSTANCE, removed.id(), DeclaredStatus.DOWN)))
+                    .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_UNKNOWN));
             assertThat(registry.apply(deregister(INSTANCE, removed.id())))
-                    .isEqualTo(Outcome.rejected(Rejection.LEASE_UNKNOWN));
+                    .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_UNKNOWN));
         }
 
         @Test
@@ -116,17 +117,17 @@ class FencingTest {
             LeaseRef future = new LeaseRef(removed.id() + 1, 0);
             assertThat(registry.renew(future).unknown()).containsExactly(future.id());
             assertThat(registry.apply(deregister(INSTANCE, future.id())))
-                    .isEqualTo(Outcome.rejected(Rejection.LEASE_UNKNOWN));
+                    .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_UNKNOWN));
             assertThat(registry.find(INSTANCE)).isNotNull();
         }
 
         @Test
-        void renewalsOfOneCommandAreToldApart() {
+        void renewalsInOneBatchGetSeparateResults() {
             LeaseRef replaced = registry.register("orders/i-1");
             LeaseRef alive = registry.register("orders/i-1");
             registry.apply(deregister(INSTANCE, removed.id()));
             assertThat(registry.renew(removed, replaced, alive))
-                    .isEqualTo(new Outcome.Renewed(List.of(), List.of(replaced.id()), List.of(removed.id())));
+                    .isEqualTo(new CommandOutcome.Renewed(List.of(), List.of(replaced.id()), List.of(removed.id())));
             assertThat(registry.lease(alive).renewals()).isEqualTo(1);
         }
     }
@@ -134,56 +135,57 @@ class FencingTest {
     @Nested
     class ConditionalRegistration {
         @Test
-        void ifAbsentIsGrantedWhenNobodyIsThere() {
-            assertThat(registry.apply(registerIfAbsent(INSTANCE))).isInstanceOf(Outcome.Registered.class);
+        void ifAbsentSucceedsForANewInstance() {
+            assertThat(registry.apply(registerIfAbsent(INSTANCE))).isInstanceOf(CommandOutcome.Registered.class);
         }
 
         @Test
-        void ifAbsentIsRefusedAndNamesTheHolder() {
-            LeaseRef holder = registry.register(INSTANCE);
+        void ifAbsentIsRejectedWithTheCurrentLeaseId() {
+            LeaseRef current = registry.register(INSTANCE);
             assertThat(registry.apply(registerIfAbsent(INSTANCE)))
-                    .isEqualTo(new Outcome.Rejected(Rejection.INSTANCE_EXISTS, holder.id()));
+                    .isEqualTo(new CommandOutcome.Rejected(RejectionReason.INSTANCE_EXISTS, current.id()));
             assertThat(registry.lastChanges()).isEmpty();
         }
 
         @Test
-        void ifAbsentIsRefusedByALapsedInstanceToo() {
-            LeaseRef holder = registry.register(INSTANCE);
+        void ifAbsentIsRejectedEvenIfTheInstanceHasExpired() {
+            LeaseRef current = registry.register(INSTANCE);
             registry.advance(Fixtures.TTL_MILLIS);
             registry.expireAll();
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.LAPSED);
             assertThat(registry.apply(registerIfAbsent(INSTANCE)))
-                    .isEqualTo(new Outcome.Rejected(Rejection.INSTANCE_EXISTS, holder.id()));
+                    .isEqualTo(new CommandOutcome.Rejected(RejectionReason.INSTANCE_EXISTS, current.id()));
         }
 
         @Test
-        void aHolderMayRegisterAgainOverItsOwnLease() {
-            LeaseRef holder = registry.register(INSTANCE);
-            assertThat(registry.apply(registerAgain(INSTANCE, holder.id()))).isInstanceOf(Outcome.Registered.class);
-            assertThat(registry.renew(holder).replaced()).containsExactly(holder.id());
+        void aClientCanReplaceItsOwnLease() {
+            LeaseRef current = registry.register(INSTANCE);
+            assertThat(registry.apply(registerAgain(INSTANCE, current.id())))
+                    .isInstanceOf(CommandOutcome.Registered.class);
+            assertThat(registry.renew(current).replaced()).containsExactly(current.id());
         }
 
         @Test
-        void aHolderMayRegisterAgainOverItsOwnLapse() {
-            LeaseRef holder = registry.register(INSTANCE);
+        void aClientCanReplaceItsOwnExpiredLease() {
+            LeaseRef current = registry.register(INSTANCE);
             registry.advance(Fixtures.TTL_MILLIS);
             registry.expireAll();
-            LeaseRef newer = registry.register(registerAgain(INSTANCE, holder.id()));
+            LeaseRef newer = registry.register(registerAgain(INSTANCE, current.id()));
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
-            assertThat(registry.instance(INSTANCE).instance().lapses()).isZero();
-            registry.expire(registry.seen(newer), holder);
+            assertThat(registry.instance(INSTANCE).instance().expiryCount()).isZero();
+            registry.expire(registry.seen(newer), current);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
         }
 
         @Test
-        void ofTwoHoldersOfOneFormerLeaseTheSecondIsRefused() {
-            LeaseRef former = registry.register(INSTANCE);
-            registry.apply(deregister(INSTANCE, former.id()));
+        void rejectsTheSecondRegistrationWithTheSamePreviousLease() {
+            LeaseRef previous = registry.register(INSTANCE);
+            registry.apply(deregister(INSTANCE, previous.id()));
             assertThat(registry.applyTogether(
-                            registerAgain(INSTANCE, former.id()), registerAgain(INSTANCE, former.id())))
+                            registerAgain(INSTANCE, previous.id()), registerAgain(INSTANCE, previous.id())))
                     .containsExactly(
-                            new Outcome.Registered(former.id() + 1),
-                            new Outcome.Rejected(Rejection.LEASE_REPLACED, former.id() + 1));
+                            new CommandOutcome.Registered(previous.id() + 1),
+                            new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, previous.id() + 1));
         }
     }
 
@@ -206,14 +208,14 @@ class FencingTest {
         }
 
         @Test
-        void areNotSpentOnRefusals() {
+        void areNotConsumedByRejectedRegistrations() {
             LeaseRef first = registry.register(INSTANCE);
             registry.apply(registerIfAbsent(INSTANCE));
             assertThat(registry.register("orders/i-1").id()).isEqualTo(first.id() + 1);
         }
 
         @Test
-        void ofTheLatestReplacedLeasesAreRememberedAndTheLowestForgottenFirst() {
+        void ofReplacedLeasesAreEvictedLowestFirst() {
             LeaseTable table = new LeaseTable(
                     1, 0, StateImage.empty().leases(), StateImage.empty().replacedLeases());
             for (int i = 0; i <= LeaseTable.MAX_REPLACED; i++) {
@@ -230,20 +232,20 @@ class FencingTest {
     @Nested
     class CallersWithoutALease {
         @Test
-        void changeAndRemoveWhoeverHoldsTheInstance() {
+        void canUpdateAndDeregisterAnyInstance() {
             registry.register(INSTANCE);
-            assertThat(registry.apply(updateStatus(INSTANCE, UpdateInstance.ANY, Status.DRAINING)))
-                    .isEqualTo(new Outcome.Updated(2));
-            assertThat(registry.apply(deregister(INSTANCE, UpdateInstance.ANY))).isEqualTo(Outcome.DONE);
+            assertThat(registry.apply(updateStatus(INSTANCE, UpdateInstance.ANY, DeclaredStatus.DRAINING)))
+                    .isEqualTo(new CommandOutcome.Updated(2));
+            assertThat(registry.apply(deregister(INSTANCE, UpdateInstance.ANY))).isEqualTo(CommandOutcome.DONE);
             assertThat(registry.find(INSTANCE)).isNull();
         }
 
         @Test
-        void areToldWhenThereIsNoSuchInstance() {
-            assertThat(registry.apply(updateStatus(INSTANCE, UpdateInstance.ANY, Status.DRAINING)))
-                    .isEqualTo(Outcome.rejected(Rejection.INSTANCE_NOT_FOUND));
+        void getNotFoundForAMissingInstance() {
+            assertThat(registry.apply(updateStatus(INSTANCE, UpdateInstance.ANY, DeclaredStatus.DRAINING)))
+                    .isEqualTo(CommandOutcome.rejected(RejectionReason.INSTANCE_NOT_FOUND));
             assertThat(registry.apply(deregister(INSTANCE, UpdateInstance.ANY)))
-                    .isEqualTo(Outcome.rejected(Rejection.INSTANCE_NOT_FOUND));
+                    .isEqualTo(CommandOutcome.rejected(RejectionReason.INSTANCE_NOT_FOUND));
         }
     }
 }

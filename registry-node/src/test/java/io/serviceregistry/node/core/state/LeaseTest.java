@@ -9,17 +9,17 @@ import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static io.serviceregistry.node.testkit.Fixtures.updateStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.change.Change;
+import io.serviceregistry.node.core.change.InstanceChange;
 import io.serviceregistry.node.core.command.BeginTerm;
+import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.ExpireLeases;
-import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.model.EffectiveStatus;
 import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.model.Status;
-import io.serviceregistry.node.testkit.LoggedRegistry;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -28,14 +28,14 @@ import org.junit.jupiter.api.Test;
 class LeaseTest {
     private static final String INSTANCE = "payments/i-3";
 
-    private final LoggedRegistry registry = LoggedRegistry.started();
+    private final StateMachineDriver registry = StateMachineDriver.started();
 
     @Nested
     class Deadlines {
         private final LeaseRef lease = registry.register(INSTANCE);
 
         @Test
-        void aLeaseLapsesATtlAfterItWasGrantedAndNoMillisecondSooner() {
+        void aLeaseExpiresExactlyOneTtlAfterItWasGranted() {
             registry.advance(TTL_MILLIS - 1);
             registry.expire(lease);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
@@ -45,7 +45,7 @@ class LeaseTest {
         }
 
         @Test
-        void aRenewalGivesAnotherTtlFromTheTimeOfItsEntry() {
+        void aRenewalExtendsTheLeaseByOneTtlFromItsLogEntry() {
             registry.advance(TTL_MILLIS - 1);
             registry.renew(lease);
             registry.advance(TTL_MILLIS - 1);
@@ -57,15 +57,15 @@ class LeaseTest {
         }
 
         @Test
-        void timeAloneLapsesNothing() {
+        void aLeaseDoesNotExpireWithoutACommand() {
             registry.advance(10 * TTL_MILLIS);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
         }
 
         @Test
-        void whatIsNotARenewalDoesNotProlongALease() {
+        void anUpdateDoesNotExtendALease() {
             registry.advance(TTL_MILLIS - 1);
-            registry.apply(updateStatus(INSTANCE, lease.id(), Status.DRAINING));
+            registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredStatus.DRAINING));
             registry.advance(1);
             registry.expire(lease);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.LAPSED);
@@ -91,14 +91,14 @@ class LeaseTest {
         void aRenewalLaterInTheSameEntryRevives() {
             registry.advance(TTL_MILLIS);
             assertThat(registry.applyTogether(new ExpireLeases(registry.term(), List.of(lease)), renew(lease.id())))
-                    .endsWith(new Outcome.Renewed(List.of(lease.id()), List.of(), List.of()));
+                    .endsWith(new CommandOutcome.Renewed(List.of(lease.id()), List.of(), List.of()));
             assertThat(registry.lastChanges())
-                    .extracting(Change::reason)
+                    .extracting(InstanceChange::reason)
                     .containsExactly(ChangeReason.LAPSED, ChangeReason.RECOVERED);
         }
 
         @Test
-        void anExpiryThatSawAnOlderRenewalDoesNothingHoweverLate() {
+        void anExpiryWithAStaleRenewalCountIsIgnored() {
             registry.advance(1_000);
             registry.renew(lease);
             registry.advance(10 * TTL_MILLIS);
@@ -107,7 +107,7 @@ class LeaseTest {
         }
 
         @Test
-        void aNewRegistrationSurvivesAnExpiryOfTheFormerOne() {
+        void aNewRegistrationSurvivesTheExpiryOfThePreviousOne() {
             registry.apply(deregister(INSTANCE, lease.id()));
             registry.register(INSTANCE);
             registry.advance(TTL_MILLIS);
@@ -142,9 +142,9 @@ class LeaseTest {
         }
 
         @Test
-        void expiresNothingBeforeItsTermBegan() {
+        void expiresNothingBeforeBeginTermIsApplied() {
             registry.advance(3 * TTL_MILLIS);
-            registry.changeLeaderSilently();
+            registry.electLeaderOnly();
             registry.expire(lease);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
             registry.applyTogether(
@@ -155,9 +155,9 @@ class LeaseTest {
         }
 
         @Test
-        void expiresNothingByTheBeginningOfAFormerTerm() {
+        void expiresNothingAfterAStaleBeginTerm() {
             registry.advance(TTL_MILLIS);
-            registry.changeLeaderSilently();
+            registry.electLeaderOnly();
             registry.apply(new BeginTerm(registry.term() - 1));
             registry.expire(lease);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
@@ -165,12 +165,12 @@ class LeaseTest {
     }
 
     @Nested
-    class Grace {
+    class GracePeriod {
         private final long grace = ClusterSettings.DEFAULT.graceMillis();
         private final LeaseRef lease = registry.register(INSTANCE);
 
         @Test
-        void noLeaseLapsesWhileANewLeadersGraceRuns() {
+        void noLeaseExpiresDuringTheGracePeriod() {
             registry.advance(TTL_MILLIS - 1);
             registry.changeLeader(); // the client could not renew while there was no leader
             registry.advance(grace - 1);
@@ -182,7 +182,7 @@ class LeaseTest {
         }
 
         @Test
-        void aLeaseThatEndsAfterTheGraceIsNotProlonged() {
+        void aDeadlineAfterTheGracePeriodIsNotExtended() {
             registry.changeLeader();
             registry.advance(TTL_MILLIS);
             registry.expire(lease);
@@ -202,7 +202,7 @@ class LeaseTest {
         }
 
         @Test
-        void changesOfLeaderWithoutEndDoNotKeepTheDeadBeyondTwoTtls() {
+        void repeatedLeaderChangesDelayExpiryByAtMostOneTtl() {
             long granted = registry.timeMillis();
             for (int leader = 0; leader < 15; leader++) { // one leader change every 3 s, for 3 TTLs
                 registry.changeLeader();
@@ -211,7 +211,7 @@ class LeaseTest {
                     registry.expireAll();
                 }
             }
-            assertThat(registry.instance(INSTANCE).instance().lapsedAtMillis()).isEqualTo(granted + 2 * TTL_MILLIS);
+            assertThat(registry.instance(INSTANCE).instance().expiredAtMillis()).isEqualTo(granted + 2 * TTL_MILLIS);
         }
 
         @Test
@@ -226,9 +226,9 @@ class LeaseTest {
     }
 
     @Nested
-    class TwoSteps {
+    class ExpiryThenRemoval {
         @Test
-        void aSilentInstanceIsLapsedFirstAndRemovedLater() {
+        void anUnrenewedInstanceExpiresFirstAndIsRemovedLater() {
             registry.register(INSTANCE);
             registry.advance(TTL_MILLIS);
             registry.expireAll();
@@ -240,11 +240,13 @@ class LeaseTest {
             registry.advance(1);
             registry.expireAll();
             assertThat(registry.find(INSTANCE)).isNull();
-            assertThat(registry.lastChanges()).extracting(Change::reason).containsExactly(ChangeReason.EXPIRED);
+            assertThat(registry.lastChanges())
+                    .extracting(InstanceChange::reason)
+                    .containsExactly(ChangeReason.EXPIRED);
         }
 
         @Test
-        void removalCountsFromTheLapseNotFromTheDeadline() {
+        void theRemovalDelayStartsAtExpiryNotAtTheDeadline() {
             registry.register(INSTANCE);
             registry.advance(TTL_MILLIS + REMOVE_AFTER_MILLIS);
             registry.expireAll(); // the lease expires only now, long after its deadline
@@ -252,16 +254,18 @@ class LeaseTest {
         }
 
         @Test
-        void removeAfterZeroRemovesAtTheLapse() {
+        void aZeroRemovalDelayRemovesAtExpiry() {
             registry.register(register(spec(INSTANCE, TTL_MILLIS, 0)));
             registry.advance(TTL_MILLIS);
             registry.expireAll();
             assertThat(registry.find(INSTANCE)).isNull();
-            assertThat(registry.lastChanges()).extracting(Change::reason).containsExactly(ChangeReason.EXPIRED);
+            assertThat(registry.lastChanges())
+                    .extracting(InstanceChange::reason)
+                    .containsExactly(ChangeReason.EXPIRED);
         }
 
         @Test
-        void removeNeverKeepsALapsedInstance() {
+        void neverRemoveRetainsAnExpiredInstance() {
             LeaseRef lease = registry.register(register(spec(INSTANCE, TTL_MILLIS, InstanceSpec.NEVER_REMOVE)));
             registry.advance(TTL_MILLIS);
             registry.expireAll();
@@ -273,16 +277,16 @@ class LeaseTest {
 
         @Test
         void theSameLeaseNamedTwiceExpiresOnce() {
-            LeaseRef lapsing = registry.register(INSTANCE);
+            LeaseRef expiring = registry.register(INSTANCE);
             LeaseRef going = registry.register(register(spec("payments/i-4", TTL_MILLIS, 0)));
             registry.advance(TTL_MILLIS);
-            registry.expire(lapsing, going, lapsing, going);
-            assertThat(registry.instance(INSTANCE).instance().lapses()).isEqualTo(1);
+            registry.expire(expiring, going, expiring, going);
+            assertThat(registry.instance(INSTANCE).instance().expiryCount()).isEqualTo(1);
             assertThat(registry.lastChanges()).hasSize(2);
         }
 
         @Test
-        void anotherExpiryOfALapsedLeaseChangesNothing() {
+        void expiringAnExpiredLeaseChangesNothing() {
             LeaseRef lease = registry.register(INSTANCE);
             registry.advance(TTL_MILLIS);
             registry.expire(lease);
@@ -292,12 +296,12 @@ class LeaseTest {
         }
 
         @Test
-        void removalIsNotForADeposedLeaderEither() {
+        void aDeposedLeaderCannotRemoveAnInstance() {
             LeaseRef lease = registry.register(INSTANCE);
             registry.advance(TTL_MILLIS);
             registry.expire(lease);
             registry.advance(REMOVE_AFTER_MILLIS);
-            registry.changeLeaderSilently();
+            registry.electLeaderOnly();
             registry.apply(new ExpireLeases(registry.term() - 1, List.of(lease)));
             assertThat(registry.find(INSTANCE)).isNotNull();
         }
@@ -308,8 +312,8 @@ class LeaseTest {
         private final LeaseRef lease = registry.register(INSTANCE);
 
         @Test
-        void aRenewalRevivesALapsedInstanceUnderTheSameLease() {
-            lapse();
+        void aRenewalRevivesAnExpiredInstanceWithTheSameLease() {
+            expireLease();
             assertThat(registry.renew(lease).recovered()).containsExactly(lease.id());
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
             assertThat(registry.instance(INSTANCE).instance().leaseId()).isEqualTo(lease.id());
@@ -317,17 +321,17 @@ class LeaseTest {
         }
 
         @Test
-        void lapsesAreCountedAndTheCountSurvivesRevival() {
-            lapse();
+        void theExpiryCountSurvivesRevival() {
+            expireLease();
             registry.renew(lease);
-            lapse();
+            expireLease();
             registry.renew(lease);
-            assertThat(registry.instance(INSTANCE).instance().lapses()).isEqualTo(2);
+            assertThat(registry.instance(INSTANCE).instance().expiryCount()).isEqualTo(2);
         }
 
         @Test
         void aRevivedInstanceHasAFullTtlAgain() {
-            lapse();
+            expireLease();
             registry.advance(REMOVE_AFTER_MILLIS - 1);
             registry.renew(lease);
             registry.advance(TTL_MILLIS - 1);
@@ -337,7 +341,7 @@ class LeaseTest {
 
         @Test
         void aRemovalDecidedBeforeTheRevivalDoesNothing() {
-            lapse();
+            expireLease();
             LeaseRef seen = registry.seen(lease);
             registry.advance(REMOVE_AFTER_MILLIS);
             registry.renew(lease);
@@ -346,11 +350,11 @@ class LeaseTest {
         }
 
         @Test
-        void aRemovalThatSawAnOlderRenewalDoesNothingHoweverLate() {
-            lapse();
+        void aRemovalWithAStaleRenewalCountIsIgnored() {
+            expireLease();
             LeaseRef seen = registry.seen(lease);
             registry.renew(lease);
-            lapse();
+            expireLease();
             registry.advance(REMOVE_AFTER_MILLIS);
             registry.expire(seen); // due for removal, but the command has a stale renewal count
             assertThat(registry.find(INSTANCE)).isNotNull();
@@ -359,11 +363,11 @@ class LeaseTest {
         }
 
         @Test
-        void theFirstRenewalOfAnAliveLeaseRecoversNothing() {
-            assertThat(registry.renew(lease)).isEqualTo(new Outcome.Renewed(List.of(), List.of(), List.of()));
+        void renewingALiveLeaseIsNotARecovery() {
+            assertThat(registry.renew(lease)).isEqualTo(new CommandOutcome.Renewed(List.of(), List.of(), List.of()));
         }
 
-        private void lapse() {
+        private void expireLease() {
             registry.advance(TTL_MILLIS);
             registry.expireAll();
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.LAPSED);

@@ -3,16 +3,16 @@ package io.serviceregistry.node.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.serviceregistry.node.core.command.EntryHeader;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Outcome;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.command.Result;
-import io.serviceregistry.node.core.state.RegistryState.Applied;
-import io.serviceregistry.node.testkit.ExplainedCatalog;
+import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
+import io.serviceregistry.node.testkit.ChangeSetReplay;
 import io.serviceregistry.node.testkit.RandomLog;
 import io.serviceregistry.node.testkit.RandomLog.LogEntry;
-import io.serviceregistry.node.testkit.Seeds;
+import io.serviceregistry.node.testkit.SeededProperty;
 import io.serviceregistry.node.testkit.StateInvariants;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ class RegistryStatePropertyTest {
     }
 
     @Test
-    void everySnapshotLeadsToTheSameEnd() {
+    void replayFromAnySnapshotGivesTheSameState() {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState live = empty();
@@ -60,7 +60,7 @@ class RegistryStatePropertyTest {
     }
 
     @Test
-    void whatIsDerivedEqualsWhatARestartDerives() {
+    void derivedStateIsTheSameAfterARestart() {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState live = empty();
@@ -78,7 +78,7 @@ class RegistryStatePropertyTest {
     }
 
     @Test
-    void itDoesNotMatterHowCommandsAreSpreadOverEntries() {
+    void batchingDoesNotAffectTheResult() {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState together = empty();
@@ -87,9 +87,9 @@ class RegistryStatePropertyTest {
                 // Drop the request ids: a stored outcome includes its position in the log, which differs between the
                 // two runs.
                 LogEntry entry = withoutRequests(log.next(together.image()));
-                List<Applied> expected = apply(together, entry);
+                List<ApplyResult> expected = apply(together, entry);
                 assertThat(applyApart(apart, entry))
-                        .extracting(applied -> applied.result().outcome(), Applied::changes)
+                        .extracting(applied -> applied.result().outcome(), ApplyResult::changes)
                         .containsExactlyElementsOf(expected.stream()
                                 .map(applied -> tuple(applied.result().outcome(), applied.changes()))
                                 .toList());
@@ -99,9 +99,9 @@ class RegistryStatePropertyTest {
     }
 
     @Test
-    void applyIsTotal() {
+    void applyNeverThrows() {
         check(seed -> {
-            RandomLog log = RandomLog.nonsense(seed);
+            RandomLog log = RandomLog.extreme(seed);
             RegistryState state = empty();
             for (int i = 0; i < ENTRIES; i++) {
                 apply(state, log.next(state.image()))
@@ -111,23 +111,23 @@ class RegistryStatePropertyTest {
     }
 
     @Test
-    void changesExplainTheState() {
+    void changeEventsReproduceTheState() {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState state = empty();
-            ExplainedCatalog explained = new ExplainedCatalog();
+            ChangeSetReplay explained = new ChangeSetReplay();
             for (int i = 0; i < ENTRIES; i++) {
                 LogEntry entry = log.next(state.image());
                 state.beginEntry(entry.header());
                 for (LoggedCommand command : entry.commands()) {
-                    explained.follow(state.apply(command), state.image());
+                    explained.replay(state.apply(command), state.image());
                 }
             }
         });
     }
 
     @Test
-    void tablesAgreeWithEachOther() {
+    void tablesAreMutuallyConsistent() {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState state = empty();
@@ -143,20 +143,20 @@ class RegistryStatePropertyTest {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState state = empty();
-            SortedMap<RememberedRequest.Key, Result> first = new TreeMap<>();
+            SortedMap<CompletedRequest.Key, CommandResult> first = new TreeMap<>();
             for (int i = 0; i < ENTRIES; i++) {
                 LogEntry entry = log.next(state.image());
-                List<Applied> applied = apply(state, entry);
+                List<ApplyResult> applied = apply(state, entry);
                 for (int c = 0; c < applied.size(); c++) {
                     RequestId request = entry.commands().get(c).request();
                     if (request != null
                             && request.issuedAtMillis() != RequestId.ISSUED_UNKNOWN
-                            && !mayBeTriedAgain(applied.get(c))) {
-                        Result result = applied.get(c).result();
-                        Result former = first.putIfAbsent(
-                                new RememberedRequest.Key(request.clientId(), request.sequence()), result);
-                        assertThat(result).as("%s", request).isEqualTo(former == null ? result : former);
-                        assertThat(former == null || applied.get(c).changes() == null)
+                            && !isRetryable(applied.get(c))) {
+                        CommandResult result = applied.get(c).result();
+                        CommandResult previous = first.putIfAbsent(
+                                new CompletedRequest.Key(request.clientId(), request.sequence()), result);
+                        assertThat(result).as("%s", request).isEqualTo(previous == null ? result : previous);
+                        assertThat(previous == null || applied.get(c).changes() == null)
                                 .as("%s changes nothing again", request)
                                 .isTrue();
                     }
@@ -166,16 +166,16 @@ class RegistryStatePropertyTest {
     }
 
     @Test
-    void leasesKeepTheirPromises() {
+    void leaseInvariantsHold() {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState state = empty();
-            LeasePromises promises = new LeasePromises();
+            LeaseInvariantChecker invariants = new LeaseInvariantChecker();
             for (int i = 0; i < ENTRIES; i++) {
                 LogEntry entry = log.next(state.image());
                 state.beginEntry(entry.header());
                 for (LoggedCommand command : entry.commands()) {
-                    promises.follow(command.command(), state.apply(command), state.image());
+                    invariants.observe(command.command(), state.apply(command), state.image());
                 }
             }
         });
@@ -183,20 +183,20 @@ class RegistryStatePropertyTest {
 
     /** Guards the other properties against passing vacuously, on logs in which nothing happens. */
     @Test
-    void theLogsAreEventful() {
+    void randomLogsCoverAllBehaviors() {
         check(seed -> {
             RandomLog log = new RandomLog(seed);
             RegistryState state = empty();
-            Eventfulness seen = new Eventfulness();
+            RandomLogCoverage seen = new RandomLogCoverage();
             for (int i = 0; i < 4 * ENTRIES; i++) {
-                seen.follow(apply(state, log.next(state.image())), state.image());
+                seen.observe(apply(state, log.next(state.image())), state.image());
             }
             seen.check();
         });
     }
 
-    private static boolean mayBeTriedAgain(Applied applied) {
-        return applied.result().outcome() instanceof Outcome.Rejected rejected
+    private static boolean isRetryable(ApplyResult applied) {
+        return applied.result().outcome() instanceof CommandOutcome.Rejected rejected
                 && switch (rejected.reason()) {
                     case DEADLINE_PASSED,
                             TOO_MANY_REQUESTS_REMEMBERED,
@@ -207,20 +207,20 @@ class RegistryStatePropertyTest {
                 };
     }
 
-    private static List<Applied> apply(RegistryState state, LogEntry entry) {
+    private static List<ApplyResult> apply(RegistryState state, LogEntry entry) {
         state.beginEntry(entry.header());
         return entry.commands().stream().map(state::apply).toList();
     }
 
-    private static List<Applied> applyApart(RegistryState state, LogEntry entry) {
+    private static List<ApplyResult> applyApart(RegistryState state, LogEntry entry) {
         if (entry.commands().isEmpty()) {
             return apply(state, entry);
         }
-        List<Applied> applied = new ArrayList<>();
+        List<ApplyResult> applied = new ArrayList<>();
         for (LoggedCommand command : entry.commands()) {
-            EntryHeader header = entry.header();
+            LogEntryHeader header = entry.header();
             if (!applied.isEmpty()) { // only the first command's entry may advance registry time
-                header = new EntryHeader(header.term(), header.logIndex(), header.proposerTerm(), 0);
+                header = new LogEntryHeader(header.term(), header.logIndex(), header.proposerTerm(), 0);
             }
             applied.addAll(apply(state, new LogEntry(header, List.of(command))));
         }
@@ -239,7 +239,7 @@ class RegistryStatePropertyTest {
         return new RegistryState(StateImage.empty());
     }
 
-    private static void check(LongConsumer law) {
-        Seeds.check(RegistryStatePropertyTest.class, SEEDS, law);
+    private static void check(LongConsumer property) {
+        SeededProperty.check(RegistryStatePropertyTest.class, SEEDS, property);
     }
 }

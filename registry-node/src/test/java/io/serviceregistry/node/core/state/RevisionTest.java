@@ -8,30 +8,30 @@ import static io.serviceregistry.node.testkit.Fixtures.service;
 import static io.serviceregistry.node.testkit.Fixtures.updateWeight;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.change.Change;
+import io.serviceregistry.node.core.change.InstanceChange;
 import io.serviceregistry.node.core.command.AdoptSettings;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.BeginTerm;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.Position;
-import io.serviceregistry.node.core.command.Result;
 import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.core.model.ClusterSettings;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.state.RegistryState.Applied;
-import io.serviceregistry.node.testkit.LoggedRegistry;
+import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** Tests the revision counter, and the log position in a command's result. */
 class RevisionTest {
-    private final LoggedRegistry registry = LoggedRegistry.started();
+    private final StateMachineDriver registry = StateMachineDriver.started();
 
     @Test
-    void movesByOneForEachCommandThatChangesTheCatalog() {
+    void incrementsForEachCommandThatChangesTheCatalog() {
         LeaseRef lease = registry.register("payments/i-1");
         assertThat(registry.revision()).isEqualTo(1);
         registry.apply(updateWeight("payments/i-1", lease.id(), 7));
@@ -41,19 +41,19 @@ class RevisionTest {
     }
 
     @Test
-    void movesByOneHoweverManyInstancesACommandChanges() {
+    void incrementsOncePerCommandForManyInstances() {
         registry.registerMany("payments", 3, TTL_MILLIS, 0);
         registry.advance(TTL_MILLIS);
         registry.expireAll();
         assertThat(registry.revision()).isEqualTo(4);
         assertThat(registry.lastChanges())
-                .extracting(Change::key)
+                .extracting(InstanceChange::key)
                 .extracting(InstanceKey::instanceId)
                 .containsExactly("i-0", "i-1", "i-2");
     }
 
     @Test
-    void staysWhereItIsForWhatDoesNotChangeTheCatalog() {
+    void isUnchangedByCommandsThatDoNotChangeTheCatalog() {
         LeaseRef lease = registry.register("payments/i-1");
         registry.apply(renew(lease.id()));
         registry.apply(new BeginTerm(registry.term()));
@@ -67,7 +67,7 @@ class RevisionTest {
     }
 
     @Test
-    void ofAServiceIsThatOfItsLastChangeRemovalsIncluded() {
+    void aServiceHasTheRevisionOfItsLastChangeOrRemoval() {
         LeaseRef first = registry.register("payments/i-1");
         registry.register("payments/i-2");
         registry.register("orders/i-1");
@@ -77,9 +77,9 @@ class RevisionTest {
     }
 
     @Test
-    void ofEachCommandIsInItsResultWithItsPlaceInTheLog() {
+    void aResultIncludesTheRevisionAndLogPosition() {
         long index = registry.image().logIndex() + 1;
-        List<Applied> applied = registry.apply(
+        List<ApplyResult> applied = registry.apply(
                 registry.nextHeader(registry.timeMillis() + 10),
                 List.of(
                         LoggedCommand.internal(register("payments/i-1")),
@@ -87,19 +87,21 @@ class RevisionTest {
                         LoggedCommand.internal(register("payments/i-2"))));
         long now = registry.timeMillis();
         assertThat(applied)
-                .extracting(Applied::result)
-                .extracting(Result::position)
+                .extracting(ApplyResult::result)
+                .extracting(CommandResult::position)
                 .containsExactly(
-                        new Position(1, index, 0, now), new Position(1, index, 1, now), new Position(2, index, 2, now));
+                        new CommandPosition(1, index, 0, now),
+                        new CommandPosition(1, index, 1, now),
+                        new CommandPosition(2, index, 2, now));
     }
 
     @Test
-    void ofAnInstanceRemembersRegistrationAndLastChange() {
+    void reregistrationUpdatesTheRegisteredRevision() {
         registry.register("payments/i-1");
         registry.register("payments/i-1");
         assertThat(registry.instance("payments/i-1").instance().registeredRevision())
                 .isEqualTo(2);
-        assertThat(registry.lastChanges()).extracting(Change::reason).containsExactly(ChangeReason.REPLACED);
+        assertThat(registry.lastChanges()).extracting(InstanceChange::reason).containsExactly(ChangeReason.REPLACED);
     }
 
     private long modifiedRevision(String name) {

@@ -7,27 +7,27 @@ import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static io.serviceregistry.node.testkit.Fixtures.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.access.Access;
+import io.serviceregistry.node.core.access.AccessPolicy;
+import io.serviceregistry.node.core.access.AccessVerb;
 import io.serviceregistry.node.core.access.Grant;
-import io.serviceregistry.node.core.access.Verb;
-import io.serviceregistry.node.core.command.Outcome;
-import io.serviceregistry.node.core.command.Position;
-import io.serviceregistry.node.core.command.Rejection;
-import io.serviceregistry.node.core.command.Result;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.ChangeStamp;
 import io.serviceregistry.node.core.model.CheckStatus;
 import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.Deed;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.HistoryRecord;
 import io.serviceregistry.node.core.model.Instance;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.Moment;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.StatusOverride;
-import io.serviceregistry.node.testkit.Gates;
-import io.serviceregistry.node.testkit.Variants;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.SingleFieldVariants;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -42,19 +42,19 @@ class StateDigestTest {
     private static final Set<String> NOT_DIGESTED =
             Set.of("StateImage.instances", "StateImage.digest", "Service.lapsed", "Scalars.term", "Scalars.logIndex");
 
-    private static final List<Outcome> OUTCOMES = List.of(
-            new Outcome.Registered(7),
-            new Outcome.Updated(7),
-            new Outcome.Done(),
-            new Outcome.Rejected(Rejection.LEASE_REPLACED, 7),
-            new Outcome.Renewed(List.of(1L), List.of(2L), List.of(3L)));
+    private static final List<CommandOutcome> OUTCOMES = List.of(
+            new CommandOutcome.Registered(7),
+            new CommandOutcome.Updated(7),
+            new CommandOutcome.Done(),
+            new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, 7),
+            new CommandOutcome.Renewed(List.of(1L), List.of(2L), List.of(3L)));
 
     @Test
     void changesWithAnyOneField() {
         StateImage image = image();
         long digest = digest(image);
         Map<Long, String> seen = new TreeMap<>(Map.of(digest, "the state itself"));
-        Variants.of(image, NOT_DIGESTED::contains).forEach((path, variant) -> {
+        SingleFieldVariants.of(image, NOT_DIGESTED::contains).forEach((path, variant) -> {
             String other = seen.put(digest(variant), path);
             assertThat(other).as("has the same digest as %s", path).isNull();
         });
@@ -62,9 +62,9 @@ class StateDigestTest {
     }
 
     @Test
-    void doesNotChangeWithWhatIsDerivedNorWithThePosition() {
+    void ignoresDerivedFieldsAndTheLogPosition() {
         StateImage image = image();
-        Variants.of(image, name -> false).entrySet().stream()
+        SingleFieldVariants.of(image, name -> false).entrySet().stream()
                 .filter(variant -> NOT_DIGESTED.contains(last(variant.getKey())))
                 .forEach(variant -> assertThat(digest(variant.getValue()))
                         .as(variant.getKey())
@@ -72,16 +72,17 @@ class StateDigestTest {
     }
 
     @Test
-    void isLookedAtForEveryKindOfOutcome() {
+    void coversEveryOutcomeType() {
         assertThat(OUTCOMES)
                 .extracting(Object::getClass)
-                .containsExactlyInAnyOrderElementsOf(Arrays.<Class<?>>asList(Outcome.class.getPermittedSubclasses()));
+                .containsExactlyInAnyOrderElementsOf(
+                        Arrays.<Class<?>>asList(CommandOutcome.class.getPermittedSubclasses()));
     }
 
     @Test
-    void tellsEqualValuesOfDifferentTablesApart() {
-        assertThat(new Table<>(1, table(1L, new ReplacedLease(1, key("a/1")))).sum())
-                .isNotEqualTo(new Table<>(2, table(1L, new ReplacedLease(1, key("a/1")))).sum());
+    void distinguishesEqualValuesInDifferentTables() {
+        assertThat(new FingerprintedMap<>(1, table(1L, new ReplacedLease(1, key("a/1")))).sum())
+                .isNotEqualTo(new FingerprintedMap<>(2, table(1L, new ReplacedLease(1, key("a/1")))).sum());
     }
 
     private static String last(String path) {
@@ -99,46 +100,50 @@ class StateDigestTest {
         Instance instance = Instance.registered(
                         spec("payments/i-3").withChecks(List.of(check("disk", CheckStatus.PASSING))),
                         1,
-                        new Moment(2, 3),
+                        new ChangeStamp(2, 3),
                         ChangeReason.REGISTERED)
-                .lapsed(new Moment(4, 5));
-        TreePMap<RememberedRequest.Key, RememberedRequest> requests = TreePMap.empty();
-        for (Outcome outcome : OUTCOMES) {
-            RememberedRequest.Key request = new RememberedRequest.Key("client", requests.size());
+                .expired(new ChangeStamp(4, 5));
+        TreePMap<CompletedRequest.Key, CompletedRequest> requests = TreePMap.empty();
+        for (CommandOutcome outcome : OUTCOMES) {
+            CompletedRequest.Key request = new CompletedRequest.Key("client", requests.size());
             requests = requests.plus(
-                    request, new RememberedRequest(request, 99, new Result(new Position(1, 2, 3, 4), outcome)));
+                    request,
+                    new CompletedRequest(request, 99, new CommandResult(new CommandPosition(1, 2, 3, 4), outcome)));
         }
         return new StateImage(
                 new StateImage.Scalars(1, 2, 3, 4, 5, 6, 7, 8, ClusterSettings.DEFAULT, 2, 9),
                 table(service, new Service(service, table("i-3", instance), 1, 4)),
                 1,
-                IdMap.from(table(1L, new Lease(1, key, 15_000, 20_000, 2))),
+                PersistentIdMap.from(table(1L, new Lease(1, key, 15_000, 20_000, 2))),
                 table(2L, new ReplacedLease(2, key)),
                 overrides(OverrideScope.of(key), OverrideScope.of(service), zone("zone-a")),
-                table(1L, new Lapse(1, service, 30_000, false, "zone-a")),
-                table(service, new Hold(service, 40_000, 3)),
-                table("client", new Client("client", 1, 600_000)),
+                table(1L, new RecentExpiry(1, service, 30_000, false, "zone-a")),
+                table(service, new PreservedService(service, 40_000, 3)),
+                table("client", new ClientSession("client", 1, 600_000)),
                 requests,
-                new Agreement(7, List.of(new Standing("n1", 8L, 7, 5), new Standing("n2", 9L, 5, 7))),
-                new Access(
+                new DigestComparison(
+                        7, List.of(new NodeDigestStatus("n1", 8L, 7, 5), new NodeDigestStatus("n2", 9L, 5, 7))),
+                new AccessPolicy(
                         true,
                         3,
                         table(
                                 "token:a",
                                 new Grant(
                                         "token:a",
-                                        List.of(Gates.rule(Verb.DISCOVER, "payments")),
+                                        List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "payments")),
                                         "why",
                                         9_000,
                                         "hash"))),
-                table(1L, new Deed(1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
+                table(
+                        1L,
+                        new HistoryRecord(1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
                 0);
     }
 
     private static TreePMap<OverrideScope, StatusOverride> overrides(OverrideScope... scopes) {
         TreePMap<OverrideScope, StatusOverride> overrides = TreePMap.empty();
         for (OverrideScope scope : scopes) {
-            overrides = overrides.plus(scope, new StatusOverride(scope, Status.DOWN, "why", "who", 9_000));
+            overrides = overrides.plus(scope, new StatusOverride(scope, DeclaredStatus.DOWN, "why", "who", 9_000));
         }
         return overrides;
     }

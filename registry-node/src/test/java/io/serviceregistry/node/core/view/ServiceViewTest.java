@@ -2,17 +2,17 @@ package io.serviceregistry.node.core.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.model.InstanceKey;
 import io.serviceregistry.node.core.model.LeaseRef;
 import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.Status;
 import io.serviceregistry.node.core.model.StatusOverride;
-import io.serviceregistry.node.core.state.Hold;
-import io.serviceregistry.node.core.state.Lapse;
+import io.serviceregistry.node.core.state.PreservedService;
+import io.serviceregistry.node.core.state.RecentExpiry;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
-import io.serviceregistry.node.testkit.LoggedRegistry;
+import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
@@ -24,7 +24,7 @@ import org.pcollections.TreePMap;
 class ServiceViewTest {
     private static final ServiceKey SERVICE = Fixtures.service("payments");
 
-    private final LoggedRegistry registry = LoggedRegistry.started();
+    private final StateMachineDriver registry = StateMachineDriver.started();
     private LeaseRef lease = new LeaseRef(0, 0);
 
     @BeforeEach
@@ -39,42 +39,47 @@ class ServiceViewTest {
         registry.renew(lease);
         registry.register("orders/i-1");
         registry.expire(registry.seen(lease)); // too early: the lease does not expire
-        assertThat(view(registry.image()).isMadeOfTheSameAs(before)).isTrue();
+        assertThat(view(registry.image()).isIdenticalTo(before)).isTrue();
     }
 
     @Test
-    void anyInstanceOfTheServiceMakesAnother() {
+    void differsAfterAnInstanceChange() {
         ServiceView before = view(registry.image());
         registry.register("payments/i-2");
-        assertThat(view(registry.image()).isMadeOfTheSameAs(before)).isFalse();
+        assertThat(view(registry.image()).isIdenticalTo(before)).isFalse();
     }
 
     @Test
-    void anOverrideAloneMakesAnother() {
+    void differsAfterAnOverrideChange() {
         StateImage image = registry.image();
         InstanceKey key = Fixtures.key("payments/i-1");
         StateImage overridden = with(
                 image,
                 image.overrides()
-                        .plus(OverrideScope.of(key), new StatusOverride(OverrideScope.of(key), Status.DOWN, "", "", 0)),
-                image.lapses(),
-                image.holds());
-        assertThat(view(overridden).isMadeOfTheSameAs(view(image))).isFalse();
+                        .plus(
+                                OverrideScope.of(key),
+                                new StatusOverride(OverrideScope.of(key), DeclaredStatus.DOWN, "", "", 0)),
+                image.expiries(),
+                image.preserved());
+        assertThat(view(overridden).isIdenticalTo(view(image))).isFalse();
     }
 
     @Test
-    void aHoldAloneMakesAnotherAndSoDoesALapseOfAHeldService() {
+    void differsAfterSelfPreservationStartsOrItsExpiriesChange() {
         StateImage image = registry.image();
-        TreePMap<Long, Lapse> lapses = image.lapses().plus(lease.id(), new Lapse(lease.id(), SERVICE, 1, false, ""));
-        StateImage lapsed = with(image, image.overrides(), lapses, image.holds());
-        assertThat(view(lapsed).isMadeOfTheSameAs(view(image)))
+        TreePMap<Long, RecentExpiry> expiries =
+                image.expiries().plus(lease.id(), new RecentExpiry(lease.id(), SERVICE, 1, false, ""));
+        StateImage expired = with(image, image.overrides(), expiries, image.preserved());
+        assertThat(view(expired).isIdenticalTo(view(image)))
                 .as("nothing depends on a lapse while there is no hold")
                 .isTrue();
 
-        TreePMap<ServiceKey, Hold> holds = image.holds().plus(SERVICE, new Hold(SERVICE, 1, Hold.ALL));
-        StateImage held = with(image, image.overrides(), image.lapses(), holds);
-        assertThat(view(held).isMadeOfTheSameAs(view(image))).isFalse();
-        assertThat(view(with(image, image.overrides(), lapses, holds)).isMadeOfTheSameAs(view(held)))
+        TreePMap<ServiceKey, PreservedService> preservedServices =
+                image.preserved().plus(SERVICE, new PreservedService(SERVICE, 1, PreservedService.ALL));
+        StateImage preserved = with(image, image.overrides(), image.expiries(), preservedServices);
+        assertThat(view(preserved).isIdenticalTo(view(image))).isFalse();
+        assertThat(view(with(image, image.overrides(), expiries, preservedServices))
+                        .isIdenticalTo(view(preserved)))
                 .isFalse();
     }
 
@@ -85,8 +90,8 @@ class ServiceViewTest {
     private static StateImage with(
             StateImage image,
             TreePMap<OverrideScope, StatusOverride> overrides,
-            TreePMap<Long, Lapse> lapses,
-            TreePMap<ServiceKey, Hold> holds) {
+            TreePMap<Long, RecentExpiry> expiries,
+            TreePMap<ServiceKey, PreservedService> preservedServices) {
         return new StateImage(
                 image.scalars(),
                 image.services(),
@@ -94,11 +99,11 @@ class ServiceViewTest {
                 image.leases(),
                 image.replacedLeases(),
                 overrides,
-                lapses,
-                holds,
+                expiries,
+                preservedServices,
                 image.clients(),
                 image.requests(),
-                image.agreement(),
+                image.comparison(),
                 image.access(),
                 image.history(),
                 image.digest());

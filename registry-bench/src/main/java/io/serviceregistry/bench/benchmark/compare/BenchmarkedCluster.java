@@ -1,0 +1,47 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.serviceregistry.bench.cluster.ProcessCpu;
+import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.testkit.ServerProcess;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/** A cluster of three server processes that a comparison puts under load. */
+interface BenchmarkedCluster extends AutoCloseable {
+    /** Returns the name of the system for reports. */
+    String name();
+
+    /** Returns the most recently started process of each server. */
+    List<ServerProcess> processes();
+
+    /** Returns a new load target for this cluster. Its leases have a long TTL, because expiry is not part of the comparison. */
+    LoadTarget target(long seed);
+
+    /** Returns the total CPU time that the processes have used so far. */
+    default long cpuMicros() {
+        return processes().stream()
+                .mapToLong(process -> ProcessCpu.micros(process.pid()))
+                .sum();
+    }
+
+    /**
+     * Waits up to a second until these servers use less than a fifth of a core. Work that follows a load, such as compilation or a
+     * snapshot, would otherwise slow down the system that is measured next.
+     */
+    default void awaitIdle() {
+        long intervalMicros = 125_000;
+        for (int i = 0; i < 8; i++) {
+            long before = cpuMicros();
+            LockSupport.parkNanos(intervalMicros * 1_000);
+            if (cpuMicros() - before < intervalMicros / 5) {
+                return;
+            }
+        }
+    }
+
+    /** Kills all server processes. */
+    @Override
+    default void close() {
+        ServerProcess.killAll(processes());
+    }
+}

@@ -1,0 +1,244 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.serviceregistry.bench.cluster.RunDirectory;
+import io.serviceregistry.bench.report.JsonResults;
+import io.serviceregistry.bench.report.PairedComparison;
+import io.serviceregistry.bench.report.RunEnvironment;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code registry-bench compare}: benchmarks the registry against etcd and Consul. */
+@Command(
+        name = "compare",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = {
+            "Compares three registry nodes with three etcd members and three Consul servers on this machine, in turn, and "
+                    + "shows ratios. The nodes are started by their launcher, with the shipped configuration.",
+            "",
+            "Needs etcd (Debian: etcd-server), and Consul (conda-forge: consul) for the measure consul. Takes less than an "
+                    + "hour; nothing else should run meanwhile.",
+            "Without --quick, further rows compare with a bare gRPC echo server, a new leader and ZooKeeper."
+        })
+public final class CompareCommand implements Callable<Integer> {
+    private static final Path PACKAGED_LAUNCHER = Path.of("/opt/service-registry/bin/registry-node");
+
+    @Option(names = "--measure", split = ",", description = "Benchmarks to run: ${COMPLETION-CANDIDATES} (all).")
+    private List<ComparisonBenchmark> measures = List.of(ComparisonBenchmark.values());
+
+    @Option(names = "--quick", description = "About 13 minutes: fewer and shorter rounds.")
+    private boolean quick;
+
+    @Option(names = "--rounds", description = "Pairs of runs per metric (5; quick: 3).")
+    private @Nullable Integer rounds;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description = "Warm-up before the first round of a metric (30; quick: 5).")
+    private @Nullable Double warmUp;
+
+    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measured run (4; quick: 2).")
+    private @Nullable Double seconds;
+
+    @Option(
+            names = "--mixed-load",
+            paramLabel = "SECONDS",
+            description = "Duration of the mixed load. Registrations are measured halfway through and after it (60).")
+    private @Nullable Double mixedLoad;
+
+    @Option(names = "--kills", description = "Leader kills per system (20; quick: 5).")
+    private @Nullable Integer kills;
+
+    @Option(names = "--instances", description = "Instances for the memory and restart benchmarks (100000).")
+    private @Nullable Integer instances;
+
+    @Option(names = "--restarts", description = "Follower restarts per system (5; quick: 3).")
+    private @Nullable Integer restarts;
+
+    @Option(names = "--seed", defaultValue = "1", description = "Random seed (${DEFAULT-VALUE}).")
+    private long seed;
+
+    @Option(names = "--heap", description = "Maximum heap of each registry node (the launcher's default).")
+    private @Nullable String heap;
+
+    @Option(
+            names = "--launcher",
+            description = "Launcher script of a registry node (registry-node/bin/registry-node of the checkout, or"
+                    + " else the installed package's).")
+    private @Nullable Path launcher;
+
+    @Option(names = "--consul", description = "Consul executable (consul on the PATH).")
+    private Path consul = ConsulApiCluster.onPath();
+
+    @Option(names = "--etcd", description = "etcd executable (${DEFAULT-VALUE}).")
+    private Path etcd = EtcdCluster.DEBIAN_PROGRAM;
+
+    @Option(
+            names = "--directory",
+            description =
+                    "Data directory of all systems; use a real disk (registry-bench/target/runs of the checkout).")
+    private @Nullable Path directory;
+
+    @Option(names = "--json", paramLabel = "FILE", description = "Result file (compare.json in the directory).")
+    private @Nullable Path json;
+
+    @Option(names = "--keep", description = "Keep the data and logs after the run.")
+    private boolean keep;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        ComparePlan plan = plan();
+        Path checkout = RunDirectory.checkout();
+        Path nodeLauncher = launcher(checkout);
+        Testbed.Programs programs =
+                new Testbed.Programs(checkout, command(nodeLauncher), etcd.toAbsolutePath(), consul.toAbsolutePath());
+        boolean needsEtcd = measures.stream().anyMatch(measure -> measure != ComparisonBenchmark.CONSUL);
+        if (needsEtcd && !Files.isExecutable(etcd)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "There is no etcd at " + etcd + ": install Debian's package etcd-server, or name it with --etcd");
+        }
+        List<ComparisonBenchmark> selected = new ArrayList<>(measures);
+        List<String> warnings = new ArrayList<>();
+        if (!Files.isExecutable(consul) && selected.removeIf(ComparisonBenchmark.CONSUL::equals)) {
+            String message = "Consul is not installed at " + consul
+                    + ": install conda-forge's package consul, and put it on the PATH or name it with --consul";
+            if (spec.commandLine().getParseResult().hasMatchedOption("--measure")) {
+                throw new ParameterException(spec.commandLine(), message);
+            }
+            warnings.add("SKIPPED: " + message);
+        }
+        if (!LaunchedRegistryCluster.prepareClassArchive(nodeLauncher)) {
+            warnings.add("WARNING: " + nodeLauncher + " has no class archive, so the nodes start slowly");
+        }
+        RunDirectory run = RunDirectory.create(directory == null ? RunDirectory.inTarget(checkout) : directory);
+        Map<String, Object> results =
+                describe(programs, plan, run.path(), selected.contains(ComparisonBenchmark.CONSUL));
+        warnings.forEach(this::print);
+
+        Map<String, Function<Testbed, List<PairedComparison>>> steps = new LinkedHashMap<>();
+        if (needsEtcd && plan.firstWarmUpSeconds() > 0) {
+            steps.put("generator-warm-up", ThroughputBenchmarks::warmUpGenerator);
+        }
+        selected.forEach(measure -> steps.put(measure.name().toLowerCase(Locale.ROOT), measure::run));
+        Path file = json == null ? run.path().resolve("compare.json") : json;
+        List<PairedComparison> comparisons = new ArrayList<>();
+        int exitCode = 0;
+        for (var step : steps.entrySet()) {
+            print(step.getKey());
+            long startNanos = System.nanoTime();
+            Path data = run.path().resolve(step.getKey());
+            try (Testbed testbed = new Testbed(data, programs, plan, this::print)) {
+                comparisons.addAll(step.getValue().apply(testbed));
+            } catch (RuntimeException e) {
+                // Each benchmark has its own clusters, so the results of the others are still valid.
+                e.printStackTrace(spec.commandLine().getErr());
+                warnings.add("FAILED: %s: %s; logs are in %s".formatted(step.getKey(), e.getMessage(), data));
+                exitCode = 1;
+                continue;
+            }
+            if (!keep) {
+                run.delete(data);
+            }
+            print("%s took %.0f s%n".formatted(step.getKey(), (System.nanoTime() - startNanos) / 1e9));
+            results.put(
+                    "comparisons",
+                    comparisons.stream()
+                            .map(comparison -> Map.of("figures", comparison, "ratio", comparison.medianRatio()))
+                            .toList());
+            JsonResults.write(file, results);
+        }
+        print("The peer is etcd unless a row names another. A ratio above 1 favours the registry.");
+        print(PairedComparison.table(comparisons, "peer").toString());
+        warnings.forEach(this::print);
+        if (!comparisons.isEmpty()) {
+            print("Written to " + file);
+        }
+        return exitCode;
+    }
+
+    private Path launcher(Path checkout) {
+        Path program = launcher;
+        if (program == null) {
+            boolean built = Files.isDirectory(checkout.resolve("registry-node/target/dist/lib"));
+            program = built ? checkout.resolve("registry-node/bin/registry-node") : PACKAGED_LAUNCHER;
+        }
+        if (!Files.isExecutable(program)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "There is no launcher at " + program + ": build the checkout, or name one with --launcher");
+        }
+        return program.toAbsolutePath();
+    }
+
+    private List<String> command(Path program) {
+        return heap == null
+                ? List.of(program.toString())
+                : List.of("env", "JDK_JAVA_OPTIONS=" + userOptions() + " -Xmx" + heap, program.toString());
+    }
+
+    private static String userOptions() {
+        return System.getenv().getOrDefault("JDK_JAVA_OPTIONS", "");
+    }
+
+    /** Prints the environment, versions and parameters of the run, and returns them for the JSON file. */
+    private Map<String, Object> describe(Testbed.Programs programs, ComparePlan plan, Path data, boolean withConsul) {
+        RunEnvironment environment = RunEnvironment.ofMachine(programs.checkout(), data);
+        String etcdVersion = RunEnvironment.firstLine(List.of(etcd.toString(), "--version"));
+        String consulVersion = withConsul ? RunEnvironment.firstLine(List.of(consul.toString(), "version")) : "";
+        String command = String.join(" ", programs.launcher());
+        print(environment.text().strip());
+        print((etcdVersion + "  " + consulVersion).strip());
+        print("Nodes: " + command + (userOptions().isEmpty() ? "" : ", with JDK_JAVA_OPTIONS=" + userOptions()));
+        print(plan.toString());
+        if (environment.fileSystem().equals("tmpfs")) {
+            print("WARNING: " + data + " is on tmpfs, where fsync costs nothing: use --directory to choose a disk");
+        }
+        Map<String, Object> results = new LinkedHashMap<>();
+        results.put("environment", environment);
+        results.put("etcd", etcdVersion);
+        results.put("consul", consulVersion);
+        results.put("launcher", command);
+        results.put("plan", plan);
+        return results;
+    }
+
+    private ComparePlan plan() {
+        ComparePlan base = quick ? ComparePlan.quick(seed) : ComparePlan.full(seed);
+        return new ComparePlan(
+                rounds == null ? base.rounds() : rounds,
+                warmUp == null ? base.firstWarmUpSeconds() : warmUp,
+                base.warmUpSeconds(),
+                seconds == null ? base.measureSeconds() : seconds,
+                kills == null ? base.kills() : kills,
+                instances == null ? base.instances() : instances,
+                restarts == null ? base.restarts() : restarts,
+                seed,
+                base.further(),
+                mixedLoad == null ? base.mixedLoadSeconds() : mixedLoad);
+    }
+
+    private void print(String line) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.println(line);
+        out.flush();
+    }
+}

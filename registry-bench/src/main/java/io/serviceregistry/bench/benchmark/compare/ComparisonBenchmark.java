@@ -1,0 +1,35 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.serviceregistry.bench.report.PairedComparison;
+import java.util.List;
+import java.util.function.Function;
+
+/** The benchmarks that {@code registry-bench compare} can run. Each starts its own clusters. All but {@link #CONSUL} need etcd. */
+enum ComparisonBenchmark {
+    /** Measures the CPU usage of empty nodes from 15 to 35 s after their start, and their memory. */
+    IDLE(ColdStartBenchmarks::idle),
+    /** Measures the time until three empty nodes are ready, and the registration throughput in the following 6 s. */
+    STARTUP(ColdStartBenchmarks::startup),
+    /** Measures registrations by 256, 64 and 1 callers after a mixed load, and the memory and restart time after that load. */
+    REGISTRATIONS(ThroughputBenchmarks::registrations),
+    /** Measures linearizable and local lookups of services with ten instances, by 256 callers. */
+    DISCOVERY(ThroughputBenchmarks::discovery),
+    /** Measures the memory and restart time of a node that stores many instances. */
+    FOOTPRINT(FootprintBenchmark::run),
+    /** Measures renewals with 1 and with 100 leases per message, compared with etcd's keep-alives. */
+    RENEWALS(ThroughputBenchmarks::renewals),
+    /** Measures how long a writer is blocked after the leader is killed. */
+    OUTAGE(testbed -> new FailoverBenchmark(testbed.startPair(), testbed.plan()).run()),
+    /** Measures registrations, consistent lookups and stale lookups, compared with three Consul servers. */
+    CONSUL(ConsulBenchmark::run);
+
+    private final Function<Testbed, List<PairedComparison>> run;
+
+    ComparisonBenchmark(Function<Testbed, List<PairedComparison>> run) {
+        this.run = run;
+    }
+
+    List<PairedComparison> run(Testbed testbed) {
+        return run.apply(testbed);
+    }
+}

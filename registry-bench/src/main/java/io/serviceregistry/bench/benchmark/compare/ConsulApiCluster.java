@@ -1,0 +1,84 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.testkit.PortAllocator;
+import io.serviceregistry.testkit.ServerProcess;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/** Three loopback servers that provide Consul's HTTP API: either Consul servers or registry nodes. */
+record ConsulApiCluster(String name, List<ServerProcess> processes, List<Integer> httpPorts)
+        implements BenchmarkedCluster {
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+    private static final long POLL_NANOS = 200_000_000;
+
+    /** Consul's default configuration, except that it is restricted to loopback and has no DNS or WAN port. */
+    private static final String CONFIG = """
+        {
+          "node_name": "%s", "data_dir": "%1$s", "server": true, "bootstrap_expect": 3, "log_level": "warn",
+          "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "disable_update_check": true,
+          "ports": {"http": %d, "server": %d, "serf_lan": %d, "serf_wan": -1, "dns": -1},
+          "retry_join": ["127.0.0.1:%d"], "retry_interval": "1s"
+        }
+        """;
+
+    /** Returns the first {@code consul} on the PATH, or a path that does not exist. */
+    static Path onPath() {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .map(directory -> Path.of(directory, "consul"))
+                .filter(program -> Files.isRegularFile(program) && Files.isExecutable(program))
+                .findFirst()
+                .orElse(Path.of("/usr/bin/consul"));
+    }
+
+    /** Starts Consul in an existing directory and returns immediately. */
+    static ConsulApiCluster start(Path directory, Path program) {
+        List<Integer> http = PortAllocator.find(3);
+        List<Integer> raft = PortAllocator.find(3);
+        List<Integer> gossip = PortAllocator.find(3);
+        List<ServerProcess> processes = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            String id = "c" + (i + 1);
+            Path config = directory.resolve(id + ".json");
+            try {
+                Files.writeString(config, CONFIG.formatted(id, http.get(i), raft.get(i), gossip.get(i), gossip.get(0)));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            List<String> command = List.of(program.toString(), "agent", "-config-file=" + config);
+            processes.add(ServerProcess.start(id, command, directory, directory.resolve(id + ".log")));
+        }
+        return new ConsulApiCluster("Consul", processes, http);
+    }
+
+    /** Returns the Consul API of a running registry that has it enabled. */
+    static ConsulApiCluster of(LaunchedRegistryCluster registry) {
+        return new ConsulApiCluster(registry.name(), registry.processes(), registry.ports("http"));
+    }
+
+    /** Waits until every server responds to a consistent read. */
+    void awaitReady() {
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+        try (ConsulLoadTarget target = new ConsulLoadTarget(httpPorts, 0)) {
+            while (!target.isReady()) {
+                if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(ServerProcess::isAlive)) {
+                    throw new IllegalStateException(name + " did not start on the ports " + httpPorts);
+                }
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
+    }
+
+    @Override
+    public LoadTarget target(long seed) {
+        return new ConsulLoadTarget(httpPorts, seed);
+    }
+}

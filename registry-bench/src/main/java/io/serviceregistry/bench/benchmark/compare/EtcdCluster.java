@@ -1,0 +1,118 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.grpc.Channel;
+import io.serviceregistry.bench.etcd.KVGrpc;
+import io.serviceregistry.bench.etcd.LeaseGrantRequest;
+import io.serviceregistry.bench.etcd.LeaseGrpc;
+import io.serviceregistry.bench.etcd.MaintenanceGrpc;
+import io.serviceregistry.bench.etcd.StatusRequest;
+import io.serviceregistry.bench.etcd.StatusResponse;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.testkit.PortAllocator;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** A cluster of three etcd members with default settings, each a process on 127.0.0.1, with all data below one directory. */
+final class EtcdCluster extends GrpcCluster {
+    /** Path of the etcd executable in Debian's {@code etcd-server} package. */
+    static final Path DEBIAN_PROGRAM = Path.of("/usr/bin/etcd");
+
+    /** An etcd member and its ports. */
+    private record Member(String id, int clientPort, int peerPort) {
+        String peerUrl() {
+            return "http://127.0.0.1:" + peerPort;
+        }
+    }
+
+    private final Path program;
+    private final List<Member> members = new ArrayList<>();
+    private long writerLeaseId;
+
+    EtcdCluster(Path directory, Path program) {
+        super(directory);
+        this.program = program;
+        List<Integer> ports = PortAllocator.find(6);
+        for (int i = 0; i < 3; i++) {
+            members.add(new Member("e" + (i + 1), ports.get(2 * i), ports.get(2 * i + 1)));
+        }
+    }
+
+    @Override
+    public String name() {
+        return "etcd";
+    }
+
+    @Override
+    List<String> ids() {
+        return members.stream().map(Member::id).toList();
+    }
+
+    @Override
+    List<String> addresses() {
+        return members.stream()
+                .map(member -> "127.0.0.1:" + member.clientPort())
+                .toList();
+    }
+
+    @Override
+    List<String> command(String id) {
+        Member member = members.get(ids().indexOf(id));
+        String clientUrl = "http://127.0.0.1:" + member.clientPort();
+        String cluster =
+                members.stream().map(each -> each.id() + '=' + each.peerUrl()).collect(Collectors.joining(","));
+        return List.of(
+                program.toString(),
+                "--name=" + id,
+                "--data-dir=" + directory().resolve(id),
+                "--listen-client-urls=" + clientUrl,
+                "--advertise-client-urls=" + clientUrl,
+                "--listen-peer-urls=" + member.peerUrl(),
+                "--initial-advertise-peer-urls=" + member.peerUrl(),
+                "--initial-cluster=" + cluster,
+                "--initial-cluster-token=bench",
+                "--logger=zap",
+                "--log-level=warn");
+    }
+
+    @Override
+    public LoadTarget target(long seed) {
+        return new EtcdLoadTarget(addresses(), ClusterPair.CONNECTIONS_PER_NODE, ClusterPair.TTL, seed);
+    }
+
+    @Override
+    void read(Channel channel, Duration deadline) {
+        var unused = KVGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .range(EtcdLoadTarget.instancesOf("none").build());
+    }
+
+    @Override
+    boolean isLeader(Channel channel, Duration deadline) {
+        StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .status(StatusRequest.getDefaultInstance());
+        return status.getLeader() == status.getHeader().getMemberId();
+    }
+
+    /** Writes a key with a single request. The lease is granted only once, on the first write, which favours etcd. */
+    @Override
+    void write(Channel channel, long number, Duration deadline) {
+        if (writerLeaseId == 0) {
+            writerLeaseId = LeaseGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                    .leaseGrant(LeaseGrantRequest.newBuilder()
+                            .setTTL(ClusterPair.TTL.toSeconds())
+                            .build())
+                    .getID();
+        }
+        InstanceNames.Name name = new InstanceNames.Name("outage", "i-" + number % 1000, number);
+        var unused = KVGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .put(EtcdLoadTarget.put(name, writerLeaseId));
+    }
+}

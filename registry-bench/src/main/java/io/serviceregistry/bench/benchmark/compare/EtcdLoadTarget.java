@@ -1,0 +1,157 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.serviceregistry.bench.etcd.KVGrpc;
+import io.serviceregistry.bench.etcd.LeaseGrantRequest;
+import io.serviceregistry.bench.etcd.LeaseGrpc;
+import io.serviceregistry.bench.etcd.LeaseKeepAliveRequest;
+import io.serviceregistry.bench.etcd.LeaseKeepAliveResponse;
+import io.serviceregistry.bench.etcd.PutRequest;
+import io.serviceregistry.bench.etcd.RangeRequest;
+import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.bench.load.LoadTarget.RenewalStream;
+import io.serviceregistry.bench.load.PipelinedStream;
+import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.load.UnaryCalls;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.LongConsumer;
+
+/**
+ * Generates load on etcd, used as a service registry. A registration grants a lease and then puts a key attached to it; the two calls are
+ * sequential because the put needs the lease id. A renewal is one message per lease on the keep-alive stream. A lookup reads the keys below
+ * the service's prefix. Values are the registry's instance specifications in the same encoding.
+ */
+final class EtcdLoadTarget implements LoadTarget {
+    private static final String ROOT = "/registry/";
+
+    private final GrpcChannels channels;
+    private final long ttlSeconds;
+    private final long seed;
+
+    EtcdLoadTarget(List<String> addresses, int connectionsPerNode, Duration ttl, long seed) {
+        this.channels = new GrpcChannels(addresses, connectionsPerNode);
+        this.ttlSeconds = ttl.toSeconds();
+        this.seed = seed;
+    }
+
+    /** Returns a range request for the keys of a service's instances. */
+    static RangeRequest.Builder instancesOf(String service) {
+        return RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(ROOT + service + '/'))
+                .setRangeEnd(ByteString.copyFromUtf8(ROOT + service + (char) ('/' + 1)));
+    }
+
+    /** Returns a range request for the keys of all instances. */
+    static RangeRequest.Builder all() {
+        return RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("/registry/"))
+                .setRangeEnd(ByteString.copyFromUtf8("/registry0"));
+    }
+
+    /** Returns a put request for an instance that is attached to the given lease. */
+    static PutRequest put(InstanceNames.Name name, long lease) {
+        return PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(ROOT + name.service() + '/' + name.id()))
+                .setValue(SampleInstance.of(name).build().toByteString())
+                .setLease(lease)
+                .build();
+    }
+
+    @Override
+    public LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases) {
+        Channel channel = channels.forIndex(index);
+        LeaseGrantRequest grant =
+                LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
+        return completion -> UnaryCalls.call(
+                channel,
+                LeaseGrpc.getLeaseGrantMethod(),
+                grant,
+                granted -> UnaryCalls.call(
+                        channel,
+                        KVGrpc.getPutMethod(),
+                        put(names.next(), granted.getID()),
+                        put -> {
+                            leases.accept(granted.getID());
+                            completion.onSuccess(1);
+                        },
+                        completion::onFailure),
+                completion::onFailure);
+    }
+
+    @Override
+    public RenewalStream renewalStream(int index) {
+        PipelinedStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream =
+                new PipelinedStream<>(channels.forIndex(index), LeaseGrpc.getLeaseKeepAliveMethod());
+        return leaseIds -> {
+            if (leaseIds.length != 1) {
+                throw new IllegalArgumentException(
+                        "leaseIds: " + leaseIds.length + " (expected: 1, as a message names one lease)");
+            }
+            return new RenewCaller(
+                    stream,
+                    LeaseKeepAliveRequest.newBuilder().setID(leaseIds[0]).build());
+        };
+    }
+
+    @Override
+    public LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode readMode) {
+        if (readMode == ReadMode.AT_LEAST) {
+            throw new IllegalArgumentException("freshness: AT_LEAST (expected: what etcd has: LINEARIZABLE or LOCAL)");
+        }
+        RangeRequest[] requests = new RangeRequest[services];
+        for (int i = 0; i < services; i++) {
+            requests[i] = instancesOf(names.service(i))
+                    .setSerializable(readMode == ReadMode.LOCAL)
+                    .build();
+        }
+        SplittableRandom order = new SplittableRandom(seed + index);
+        Channel channel = channels.forIndex(index);
+        return completion -> UnaryCalls.call(
+                channel,
+                KVGrpc.getRangeMethod(),
+                requests[order.nextInt(services)],
+                response -> {
+                    if (response.getKvsCount() == InstanceNames.PER_SERVICE) {
+                        completion.onSuccess(1);
+                    } else {
+                        completion.onFailure("INSTANCES_MISSING");
+                    }
+                },
+                completion::onFailure);
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+
+    private record RenewCaller(
+            PipelinedStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, LeaseKeepAliveRequest request)
+            implements LoadCaller {
+        @Override
+        public void call(Completion completion) {
+            stream.send(request, new PipelinedStream.Callback<>() {
+                @Override
+                public void onResponse(LeaseKeepAliveResponse response) {
+                    if (response.getTTL() > 0) {
+                        completion.onSuccess(1);
+                    } else {
+                        completion.onFailure("LEASE_GONE");
+                    }
+                }
+
+                @Override
+                public void onFailure(String reason) {
+                    completion.onFailure(reason);
+                }
+            });
+        }
+    }
+}

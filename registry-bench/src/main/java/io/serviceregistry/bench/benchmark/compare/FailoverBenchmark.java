@@ -1,0 +1,154 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.serviceregistry.bench.report.PairedComparison;
+import io.serviceregistry.bench.report.PairedComparison.Direction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/**
+ * Measures the write outage after a leader failure ({@link ComparisonBenchmark#OUTAGE}). The leader of each system is killed in turn, at a random time,
+ * while one client writes. The outage is the longest gap between consecutive acknowledged writes that ends after the kill.
+ */
+final class FailoverBenchmark {
+    private static final long NANOS_PER_SECOND = 1_000_000_000L;
+    private static final long STEADY_NANOS = NANOS_PER_SECOND;
+    private static final long TIMEOUT_NANOS = 60 * NANOS_PER_SECOND;
+    private static final long POLL_NANOS = 10_000_000;
+
+    private final ClusterPair pair;
+    private final ComparePlan plan;
+    private final SplittableRandom random;
+    private long nextNumber = 1;
+
+    FailoverBenchmark(ClusterPair pair, ComparePlan plan) {
+        this.pair = pair;
+        this.plan = plan;
+        this.random = new SplittableRandom(plan.seed());
+    }
+
+    List<PairedComparison> run() {
+        List<Double> registry = new ArrayList<>();
+        List<Double> peer = new ArrayList<>();
+        for (int kill = 1; kill <= plan.kills(); kill++) {
+            registry.add(killLeader(pair.registry()).outageMillis());
+            peer.add(killLeader(pair.peer()).outageMillis());
+            pair.progress()
+                    .accept("  kill %d: registry %.0f ms, %s %.0f ms"
+                            .formatted(
+                                    kill,
+                                    registry.get(registry.size() - 1),
+                                    pair.peer().name(),
+                                    peer.get(peer.size() - 1)));
+        }
+        return List.of(
+                new PairedComparison("write outage, median", "ms", Direction.LESS, registry, peer),
+                new PairedComparison(
+                        "write outage, longest",
+                        "ms",
+                        Direction.LESS,
+                        List.of(longest(registry)),
+                        List.of(longest(peer))));
+    }
+
+    /**
+     * Compares the p99 write latency in a new leader's first second with that in the old leader's last second. Measured once, because only
+     * the first election takes place among fully warmed-up nodes.
+     */
+    PairedComparison newLeaderLatency() {
+        Failover kill = killLeader(pair.registry());
+        return new PairedComparison(
+                "p99 in a new leader's first second (beside warm nodes)",
+                "ms",
+                Direction.LESS,
+                List.of(kill.p99MillisFrom(kill.resumedNanos())),
+                List.of(kill.p99MillisFrom(kill.killNanos() - NANOS_PER_SECOND)));
+    }
+
+    /** The acknowledgement times of sequential writes around a leader kill, and the time of the kill. */
+    record Failover(List<Long> ackNanos, long killNanos) {
+        double outageMillis() {
+            return longestGapNanos(ackNanos, killNanos) / 1e6;
+        }
+
+        /** Returns the time of the first acknowledgement after the outage. */
+        long resumedNanos() {
+            long outage = longestGapNanos(ackNanos, killNanos);
+            int i = ackNanos.size() - 1;
+            while (ackNanos.get(i) - ackNanos.get(i - 1) != outage) {
+                i--;
+            }
+            return ackNanos.get(i);
+        }
+
+        /** Returns the p99 latency of the writes that started and completed within one second from the given time. */
+        double p99MillisFrom(long nanos) {
+            List<Long> within = ackNanos.stream()
+                    .filter(at -> at - nanos >= 0 && at - nanos <= NANOS_PER_SECOND)
+                    .toList();
+            long[] latencies = IntStream.range(1, within.size())
+                    .mapToLong(i -> within.get(i) - within.get(i - 1))
+                    .sorted()
+                    .toArray();
+            return (latencies.length == 0 ? NANOS_PER_SECOND : latencies[latencies.length * 99 / 100]) / 1e6;
+        }
+    }
+
+    private Failover killLeader(GrpcCluster contender) {
+        ClusterPoller poller = new ClusterPoller(contender);
+        String leader = poller.leader();
+        long killedNanos;
+        List<Long> acks;
+        try (FailoverWriter writer = new FailoverWriter(contender, nextNumber, random.nextInt(3))) {
+            awaitSteady(writer, System.nanoTime());
+            LockSupport.parkNanos(random.nextLong(NANOS_PER_SECOND));
+            killedNanos = System.nanoTime();
+            contender.process(leader).kill();
+            awaitSteady(writer, killedNanos);
+            // The first acknowledgement after the kill may have come from the old leader.
+            awaitSteady(writer, System.nanoTime());
+            writer.close();
+            acks = writer.ackNanos();
+        }
+        nextNumber += acks.size() + 1; // Skips the number of the abandoned write, which may have been applied.
+        contender.start(leader);
+        poller.awaitReady(leader);
+        return new Failover(acks, killedNanos);
+    }
+
+    /** Waits until the writes acknowledged after {@code sinceNanos} span more than one second. */
+    private static void awaitSteady(FailoverWriter writer, long sinceNanos) {
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
+        while (System.nanoTime() - deadline < 0) {
+            List<Long> acks = writer.ackNanos();
+            for (Long at : acks) {
+                if (at - sinceNanos > 0) {
+                    long last = acks.get(acks.size() - 1);
+                    if (last - at > STEADY_NANOS) {
+                        return;
+                    }
+                    break;
+                }
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+        throw new IllegalStateException("writes did not resume within " + TIMEOUT_NANOS / NANOS_PER_SECOND + " s");
+    }
+
+    /** Returns the longest gap between consecutive acknowledgements that ends after the kill. */
+    static long longestGapNanos(List<Long> ackNanos, long killedNanos) {
+        long longest = 0;
+        for (int i = 1; i < ackNanos.size(); i++) {
+            if (ackNanos.get(i) - killedNanos > 0) {
+                longest = Math.max(longest, ackNanos.get(i) - ackNanos.get(i - 1));
+            }
+        }
+        return longest;
+    }
+
+    private static double longest(List<Double> outages) {
+        return outages.stream().mapToDouble(Double::doubleValue).max().orElseThrow();
+    }
+}

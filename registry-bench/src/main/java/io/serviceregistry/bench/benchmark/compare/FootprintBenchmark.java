@@ -1,0 +1,93 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.serviceregistry.bench.cluster.Jcmd;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.report.PairedComparison;
+import io.serviceregistry.bench.report.PairedComparison.Direction;
+import io.serviceregistry.testkit.ServerProcess;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/** Measures the memory usage of nodes, and the time from the restart of a killed follower until it serves a linearizable read. */
+final class FootprintBenchmark {
+    private static final double MEBI = 1 << 20;
+
+    private FootprintBenchmark() {}
+
+    /** Runs the memory and restart benchmark ({@link ComparisonBenchmark#FOOTPRINT}). */
+    static List<PairedComparison> run(Testbed testbed) {
+        ClusterPair pair = testbed.startPair();
+        int instances = testbed.plan().instances();
+        List<List<Double>> resident = new ArrayList<>();
+        for (GrpcCluster contender : pair.both()) {
+            testbed.print("  registering %,d instances with %s".formatted(instances, contender.name()));
+            try (WorkloadFactory driver = new WorkloadFactory(testbed, contender, new InstanceNames("footprint"))) {
+                driver.populate(instances);
+            }
+            // Measure now, so that the first system does not get more time to release memory than the second.
+            contender.awaitIdle();
+            resident.add(sizes(Stream.of(contender), ServerProcess::residentBytes));
+        }
+        Path javaHome = testbed.java().javaHome();
+        List<Double> heap =
+                sizes(Stream.of(pair.registry()), process -> new Jcmd(javaHome, process.pid()).heapBytesInUse());
+        String instancesSuffix = instancesSuffix(instances);
+        return List.of(
+                new PairedComparison(
+                        "resident memory" + instancesSuffix, "MiB", Direction.LESS, resident.get(0), resident.get(1)),
+                new PairedComparison(
+                        "heap after a collection" + instancesSuffix + " (etcd: resident)",
+                        "MiB",
+                        Direction.LESS,
+                        heap,
+                        resident.get(1)),
+                restarts(pair, testbed.plan(), instances));
+    }
+
+    /** Compares the current resident memory of the nodes. */
+    static PairedComparison residentMemory(String condition, List<ClusterPair> pairs) {
+        return new PairedComparison(
+                "resident memory" + condition,
+                "MiB",
+                Direction.LESS,
+                sizes(pairs.stream().map(ClusterPair::registry), ServerProcess::residentBytes),
+                sizes(pairs.stream().map(ClusterPair::peer), ServerProcess::residentBytes));
+    }
+
+    /** Returns the memory size of each node in MiB, in ascending order, so that a comparison pairs the nodes by rank. */
+    private static List<Double> sizes(Stream<GrpcCluster> clusters, ToLongFunction<ServerProcess> bytes) {
+        return clusters.flatMap(cluster -> cluster.processes().stream())
+                .map(process -> bytes.applyAsLong(process) / MEBI)
+                .sorted()
+                .toList();
+    }
+
+    /** Kills and restarts followers, alternating between the two systems, and compares the restart times. */
+    static PairedComparison restarts(ClusterPair pair, ComparePlan plan, int instances) {
+        List<Double> registry = new ArrayList<>();
+        List<Double> peer = new ArrayList<>();
+        for (int restart = 0; restart < plan.restarts(); restart++) {
+            registry.add(restartSeconds(pair, pair.registry(), restart));
+            peer.add(restartSeconds(pair, pair.peer(), restart));
+        }
+        return new PairedComparison("restart" + instancesSuffix(instances), "s", Direction.LESS, registry, peer);
+    }
+
+    private static double restartSeconds(ClusterPair pair, GrpcCluster contender, int number) {
+        List<String> followers = new ArrayList<>(contender.ids());
+        followers.remove(new ClusterPoller(contender).leader());
+        String follower = followers.get(number % followers.size());
+        contender.process(follower).kill();
+        double seconds = contender.startAndAwait(List.of(follower));
+        pair.progress().accept("  %s: restart of %s in %.2f s".formatted(contender.name(), follower, seconds));
+        contender.awaitIdle();
+        return seconds;
+    }
+
+    private static String instancesSuffix(int instances) {
+        return " at %,d instances".formatted(instances);
+    }
+}

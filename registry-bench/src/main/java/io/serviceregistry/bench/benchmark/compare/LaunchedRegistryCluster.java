@@ -1,0 +1,156 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.grpc.Channel;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.bench.load.RegistryLoadTarget;
+import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.RequestId;
+import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.testkit.PortAllocator;
+import io.serviceregistry.testkit.SystemCommand;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Three registry nodes, started by the launcher with the configuration files of {@code cluster-config/three-nodes}. Only the ports are
+ * replaced, so that several clusters can run at the same time.
+ */
+final class LaunchedRegistryCluster extends GrpcCluster {
+    private static final Pattern ADDRESS = Pattern.compile("(\\w+): \"127\\.0\\.0\\.1:(\\d+)\"");
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+    private final List<String> launcher;
+    private final Map<String, Integer> freePortByShippedPort = new HashMap<>();
+    private final Map<String, Set<Integer>> portsByProtocol = new HashMap<>();
+    private final String writer = UUID.randomUUID().toString();
+
+    /**
+     * Writes the configuration files without starting the nodes.
+     *
+     * @param launcher the command of a node, without {@code --config}
+     * @param settings YAML sections to append to each file; may be empty
+     */
+    LaunchedRegistryCluster(Path directory, Path checkout, List<String> launcher, String settings) {
+        super(directory);
+        this.launcher = launcher;
+        try {
+            for (String id : IDS) {
+                String shipped = Files.readString(checkout.resolve("cluster-config/three-nodes/" + id + ".yaml"));
+                Files.writeString(config(id), ADDRESS.matcher(shipped).replaceAll(this::withFreePort) + settings);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Creates the class data sharing (CDS) archive of a launcher unless it is up to date, as installing a package does. Otherwise the first
+     * timed starts would run without it.
+     *
+     * @return false if the launcher has no archive
+     */
+    static boolean prepareClassArchive(Path launcher) {
+        Path script = launcher.resolveSibling("class-archive");
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        return Files.isExecutable(script)
+                && SystemCommand.run(List.of(script.toString(), java.toString()))
+                        .endsWith(".jsa");
+    }
+
+    private String withFreePort(MatchResult address) {
+        int port = freePortByShippedPort.computeIfAbsent(
+                address.group(2), shipped -> PortAllocator.find(1).get(0));
+        portsByProtocol
+                .computeIfAbsent(address.group(1), protocol -> new LinkedHashSet<>())
+                .add(port);
+        return address.group(1) + ": \"127.0.0.1:" + port + '"';
+    }
+
+    private Path config(String id) {
+        return directory().resolve(id + ".yaml");
+    }
+
+    /** Returns the nodes' ports for an address key of the member list, such as {@code http}, in the order of {@link #ids}. */
+    List<Integer> ports(String protocol) {
+        return List.copyOf(portsByProtocol.getOrDefault(protocol, Set.of()));
+    }
+
+    @Override
+    public String name() {
+        return "registry";
+    }
+
+    @Override
+    List<String> ids() {
+        return IDS;
+    }
+
+    @Override
+    List<String> addresses() {
+        return ports("grpc").stream().map(port -> "127.0.0.1:" + port).toList();
+    }
+
+    @Override
+    List<String> command(String id) {
+        return Stream.concat(launcher.stream(), Stream.of("--config", config(id).toString()))
+                .toList();
+    }
+
+    @Override
+    public LoadTarget target(long seed) {
+        return new RegistryLoadTarget(addresses(), ClusterPair.CONNECTIONS_PER_NODE, ClusterPair.TTL, seed);
+    }
+
+    @Override
+    void read(Channel channel, Duration deadline) {
+        var unused = DiscoveryServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .discover(DiscoverRequest.newBuilder().setService("none").build());
+    }
+
+    @Override
+    boolean isLeader(Channel channel, Duration deadline) {
+        return AdminServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                        .status(StatusRequest.getDefaultInstance())
+                        .getHeader()
+                        .getRole()
+                == NodeRole.NODE_ROLE_LEADER;
+    }
+
+    @Override
+    void write(Channel channel, long number, Duration deadline) {
+        InstanceNames.Name name = new InstanceNames.Name("outage", "i-" + number % 1000, number);
+        var unused = RegistrationServiceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .register(RegisterRequest.newBuilder()
+                        .setRequestId(RequestId.newBuilder()
+                                .setClientId(writer)
+                                .setSequence(number)
+                                .setLowestUnanswered(number))
+                        .setInstance(SampleInstance.of(name)
+                                .setLease(LeasePolicy.newBuilder().setTtlMillis(ClusterPair.TTL.toMillis())))
+                        .build());
+    }
+}

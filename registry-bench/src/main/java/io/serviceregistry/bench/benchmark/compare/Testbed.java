@@ -1,0 +1,89 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.serviceregistry.testkit.NodeJvmCommand;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Creates the clusters of one benchmark, each in its own directory, and kills them when it is closed. Not thread-safe. */
+final class Testbed implements AutoCloseable {
+    /**
+     * The executables of the compared systems.
+     *
+     * @param checkout the source checkout, which contains the configuration files of the nodes
+     * @param launcher the command of a registry node, without {@code --config}
+     */
+    record Programs(Path checkout, List<String> launcher, Path etcd, Path consul) {}
+
+    private final Path directory;
+    private final Programs programs;
+    private final ComparePlan plan;
+    private final Consumer<String> print;
+    private final List<BenchmarkedCluster> created = new ArrayList<>();
+    private int directories;
+
+    Testbed(Path directory, Programs programs, ComparePlan plan, Consumer<String> print) {
+        this.directory = directory;
+        this.programs = programs;
+        this.plan = plan;
+        this.print = print;
+    }
+
+    ComparePlan plan() {
+        return plan;
+    }
+
+    void print(String line) {
+        print.accept(line);
+    }
+
+    /** Returns a registry cluster that is not started yet, with additional YAML sections in its configuration. */
+    LaunchedRegistryCluster newRegistry(String settings) {
+        return own(new LaunchedRegistryCluster(
+                newDirectory("registry"), programs.checkout(), programs.launcher(), settings));
+    }
+
+    /** Returns a pair of clusters that are not started yet. */
+    ClusterPair newPair() {
+        return new ClusterPair(newRegistry(""), own(new EtcdCluster(newDirectory("etcd"), programs.etcd())), print);
+    }
+
+    /** Returns a pair of empty clusters that are ready. */
+    ClusterPair startPair() {
+        ClusterPair pair = newPair();
+        pair.both().forEach(GrpcCluster::startAll);
+        return pair;
+    }
+
+    /** Starts three Consul servers and returns immediately. */
+    ConsulApiCluster startConsul() {
+        return own(ConsulApiCluster.start(newDirectory("consul"), programs.consul()));
+    }
+
+    /** Returns the JVM settings for ZooKeeper and the echo servers. Registry nodes get theirs from the launcher. */
+    NodeJvmCommand java() {
+        return NodeJvmCommand.ofCheckout(programs.checkout()).withFlags(List.of("-Xmx1g", "-XX:+UseG1GC"));
+    }
+
+    Path newDirectory(String name) {
+        try {
+            return Files.createDirectories(directory.resolve(++directories + "-" + name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private <T extends BenchmarkedCluster> T own(T servers) {
+        created.add(servers);
+        return servers;
+    }
+
+    @Override
+    public void close() {
+        created.forEach(BenchmarkedCluster::close);
+    }
+}

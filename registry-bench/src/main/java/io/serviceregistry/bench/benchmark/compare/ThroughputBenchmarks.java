@@ -1,0 +1,160 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import static io.serviceregistry.bench.benchmark.compare.WorkloadFactory.MANY_CALLERS;
+
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.bench.report.PairedComparison;
+import io.serviceregistry.bench.report.PairedComparison.Direction;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** The benchmarks that apply the same load alternately to warmed-up clusters of the registry and etcd. */
+final class ThroughputBenchmarks {
+    private static final int MESSAGES_PER_STREAM = 16;
+    private static final int LEASES_PER_BATCH = 100;
+
+    private ThroughputBenchmarks() {}
+
+    /**
+     * Warms up the load generator on throwaway clusters. Otherwise its JIT compilation would slow down the system that is measured first.
+     * Returns no rows.
+     */
+    static List<PairedComparison> warmUpGenerator(Testbed testbed) {
+        double seconds = testbed.plan().firstWarmUpSeconds();
+        for (GrpcCluster contender : testbed.startPair().both()) {
+            try (WorkloadFactory driver = new WorkloadFactory(testbed, contender)) {
+                driver.mixed().warmUp(seconds);
+                driver.registrations(registrationsRow(MANY_CALLERS), MANY_CALLERS)
+                        .warmUp(seconds);
+            }
+        }
+        return List.of();
+    }
+
+    /** Runs the registration benchmark ({@link ComparisonBenchmark#REGISTRATIONS}). */
+    static List<PairedComparison> registrations(Testbed testbed) {
+        ComparePlan plan = testbed.plan();
+        ClusterPair pair = testbed.startPair();
+        List<PairedComparison> rows = new ArrayList<>();
+        try (WorkloadFactory ours = new WorkloadFactory(testbed, pair.registry());
+                WorkloadFactory theirs = new WorkloadFactory(testbed, pair.peer())) {
+            List<LoadSeries> mixed = List.of(ours.mixed(), theirs.mixed());
+            double half = plan.mixedLoadSeconds() / 2;
+            String warm = registrationsRow(MANY_CALLERS);
+            for (String name : List.of(warm + ", after %.0f s of mixed load".formatted(half), warm)) {
+                mixed.forEach(series -> series.warmUp(half));
+                rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(name, MANY_CALLERS)));
+            }
+            List.of(ours, theirs).forEach(driver -> driver.populate(WorkloadFactory.INSTANCES - MANY_CALLERS));
+            rows.add(FootprintBenchmark.residentMemory(" after the load", List.of(pair)));
+            rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(registrationsRow(64), 64)));
+            // A single caller uses code paths that the batched loads have not warmed up.
+            rows.addAll(compare(
+                    plan,
+                    plan.firstWarmUpSeconds(),
+                    ours,
+                    theirs,
+                    driver -> driver.sequentialRegistrations(registrationsRow(1))));
+            if (plan.further()) {
+                rows.addAll(compareWithZooKeeper(
+                        testbed, ours, driver -> driver.registrations(warm + " (beside ZooKeeper)", MANY_CALLERS)));
+                rows.add(new FailoverBenchmark(pair, plan).newLeaderLatency());
+            }
+        }
+        rows.add(FootprintBenchmark.restarts(pair, plan, WorkloadFactory.INSTANCES));
+        return rows;
+    }
+
+    /**
+     * Runs the renewal benchmark ({@link ComparisonBenchmark#RENEWALS}) on 256 streams. Each stream has either 16 messages of one lease or one message
+     * of 100 leases in flight. The registry commits renewals to a quorum once per tick, whereas etcd's leader renews leases only in memory.
+     */
+    static List<PairedComparison> renewals(Testbed testbed) {
+        ClusterPair pair = testbed.startPair();
+        try (WorkloadFactory ours = new WorkloadFactory(testbed, pair.registry());
+                WorkloadFactory theirs = new WorkloadFactory(testbed, pair.peer())) {
+            int messages = MANY_CALLERS * MESSAGES_PER_STREAM;
+            String name = "renewals, 1 a message";
+            long[] leases = ours.leases(MANY_CALLERS * LEASES_PER_BATCH);
+            LoadSeries single = ours.renewals(name, leases, messages, 1);
+            LoadSeries batched = ours.renewals("renewals, 100 a message", leases, MANY_CALLERS, LEASES_PER_BATCH);
+            LoadSeries peer = theirs.renewals(name, theirs.leases(messages), messages, 1);
+            LoadSeries.warmUpAndMeasure(testbed.plan(), List.of(single, peer, batched));
+            List<PairedComparison> rows = new ArrayList<>(single.compareWith(peer));
+            rows.addAll(batched.compareWith(peer));
+            return rows;
+        }
+    }
+
+    /** Runs the lookup benchmark ({@link ComparisonBenchmark#DISCOVERY}). */
+    static List<PairedComparison> discovery(Testbed testbed) {
+        ComparePlan plan = testbed.plan();
+        ClusterPair pair = testbed.startPair();
+        try (WorkloadFactory ours = new WorkloadFactory(testbed, pair.registry());
+                WorkloadFactory theirs = new WorkloadFactory(testbed, pair.peer())) {
+            List.of(ours, theirs).forEach(WorkloadFactory::populateForLookups);
+            LoadSeries linearizable = ours.lookups("linearizable discover", ReadMode.LINEARIZABLE);
+            LoadSeries peerLinearizable = theirs.lookups("linearizable discover", ReadMode.LINEARIZABLE);
+            LoadSeries local = ours.lookups("local discover", ReadMode.LOCAL);
+            LoadSeries peerLocal = theirs.lookups("local discover", ReadMode.LOCAL);
+            LoadSeries.warmUpAndMeasure(plan, List.of(linearizable, peerLinearizable, local, peerLocal));
+            List<PairedComparison> rows = new ArrayList<>(linearizable.compareWith(peerLinearizable));
+            rows.addAll(local.compareWith(peerLocal));
+            rows.add(new PairedComparison(
+                    "CPU of a linearizable / a local discover",
+                    "x",
+                    Direction.LESS,
+                    linearizable.cpuDividedBy(local),
+                    peerLinearizable.cpuDividedBy(peerLocal)));
+            if (plan.further()) {
+                try (EchoCluster echo = EchoCluster.of(testbed, pair.registry(), ours.anyService());
+                        WorkloadFactory echoed = new WorkloadFactory(testbed, echo)) {
+                    rows.addAll(compare(
+                            plan,
+                            plan.firstWarmUpSeconds(),
+                            ours,
+                            echoed,
+                            driver -> driver.lookups("local discover (beside an echo)", ReadMode.LOCAL)));
+                }
+                rows.addAll(compareWithZooKeeper(
+                        testbed,
+                        ours,
+                        driver -> driver.lookups("linearizable discover (beside ZooKeeper)", ReadMode.LINEARIZABLE)));
+            }
+            return rows;
+        }
+    }
+
+    private static List<PairedComparison> compareWithZooKeeper(
+            Testbed testbed, WorkloadFactory ours, Function<WorkloadFactory, LoadSeries> load) {
+        if (!Files.exists(ZooKeeperCluster.PROGRAM)) {
+            testbed.print(
+                    "  ZooKeeper: SKIPPED, there is no " + ZooKeeperCluster.PROGRAM + " (Debian: libzookeeper-java)");
+            return List.of();
+        }
+        try (ZooKeeperCluster servers = ZooKeeperCluster.start(testbed);
+                WorkloadFactory theirs = new WorkloadFactory(testbed, servers, new InstanceNames("service"))) {
+            theirs.populateForLookups();
+            return compare(testbed.plan(), testbed.plan().firstWarmUpSeconds(), ours, theirs, load);
+        }
+    }
+
+    private static List<PairedComparison> compare(
+            ComparePlan plan,
+            double warmUpSeconds,
+            WorkloadFactory ours,
+            WorkloadFactory theirs,
+            Function<WorkloadFactory, LoadSeries> load) {
+        List<LoadSeries> both = List.of(load.apply(ours), load.apply(theirs));
+        both.forEach(series -> series.warmUp(warmUpSeconds));
+        LoadSeries.runInterleaved(plan, both);
+        return both.get(0).compareWith(both.get(1));
+    }
+
+    static String registrationsRow(int callers) {
+        return "registrations, " + callers + (callers == 1 ? " caller" : " callers");
+    }
+}

@@ -1,0 +1,167 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.bench.load.SampleInstance;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooKeeper;
+
+/**
+ * Generates load on ZooKeeper, used as a service registry. An instance is an ephemeral znode below the znode of its service. A lookup lists
+ * the children and reads them in one multi request. The callers share six sessions, which saves ZooKeeper the write that each real client's
+ * session would cost.
+ */
+final class ZooKeeperLoadTarget implements LoadTarget {
+    private static final int SESSION_MILLIS = 40_000;
+
+    private final List<ZooKeeper> sessions = new ArrayList<>();
+    private final long seed;
+
+    /** Opens the sessions and blocks until all are connected. */
+    ZooKeeperLoadTarget(List<String> addresses, long seed) {
+        this.seed = seed;
+        for (int i = 0; i < addresses.size() * ClusterPair.CONNECTIONS_PER_NODE; i++) {
+            sessions.add(connect(addresses.get(i % addresses.size())));
+        }
+    }
+
+    private static ZooKeeper connect(String address) {
+        CompletableFuture<Boolean> connected = new CompletableFuture<>();
+        try {
+            ZooKeeper session = new ZooKeeper(address, SESSION_MILLIS, event -> {
+                if (event.getState() == KeeperState.SyncConnected) {
+                    connected.complete(true);
+                }
+            });
+            connected.orTimeout(2, TimeUnit.MINUTES).join();
+            return session;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases) {
+        ZooKeeper session = sessions.get(index % sessions.size());
+        return completion -> {
+            InstanceNames.Name name = names.next();
+            if (name.number() % InstanceNames.PER_SERVICE == 0) {
+                // Create parent znodes in advance, so that a service costs one write and few registrations find it
+                // missing.
+                createService(session, names.service(name.number() / InstanceNames.PER_SERVICE + 100));
+            }
+            register(session, name, leases, completion);
+        };
+    }
+
+    private static void register(
+            ZooKeeper session, InstanceNames.Name name, LongConsumer leases, LoadCaller.Completion completion) {
+        session.create(
+                '/' + name.service() + '/' + name.id(),
+                SampleInstance.of(name).build().toByteArray(),
+                Ids.OPEN_ACL_UNSAFE,
+                CreateMode.EPHEMERAL,
+                (code, path, context, created) -> {
+                    if (Code.get(code) == Code.NONODE) {
+                        createService(session, name.service());
+                        register(session, name, leases, completion);
+                    } else if (checkOk(code, completion)) {
+                        leases.accept(session.getSessionId());
+                        completion.onSuccess(1);
+                    }
+                },
+                null);
+    }
+
+    /** Creates the znode of a service without waiting for the result, because a session's requests are applied in order. */
+    private static void createService(ZooKeeper session, String service) {
+        session.create(
+                '/' + service,
+                new byte[0],
+                Ids.OPEN_ACL_UNSAFE,
+                CreateMode.PERSISTENT,
+                (code, path, context, created) -> {},
+                null);
+    }
+
+    @Override
+    public RenewalStream renewalStream(int index) {
+        throw new UnsupportedOperationException("ZooKeeper's client renews its session by itself");
+    }
+
+    /**
+     * Returns a lookup caller that calls {@code sync} before each non-local read. That is ZooKeeper's strongest read, although its leader
+     * does not confirm leadership with a quorum.
+     */
+    @Override
+    public LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode readMode) {
+        ZooKeeper session = sessions.get(index % sessions.size());
+        SplittableRandom order = new SplittableRandom(seed + index);
+        return completion -> {
+            String service = '/' + names.service(order.nextInt(services));
+            if (readMode != ReadMode.LOCAL) {
+                session.sync(service, (code, path, context) -> {}, null);
+            }
+            session.getChildren(
+                    service,
+                    false,
+                    (code, path, context, ids) -> {
+                        if (checkOk(code, completion)) {
+                            read(
+                                    session,
+                                    ids.stream()
+                                            .map(id -> Op.getData(service + '/' + id))
+                                            .toList(),
+                                    completion);
+                        }
+                    },
+                    null);
+        };
+    }
+
+    private static void read(ZooKeeper session, List<Op> instances, LoadCaller.Completion completion) {
+        if (instances.size() != InstanceNames.PER_SERVICE) {
+            completion.onFailure("INSTANCES_MISSING");
+            return;
+        }
+        session.multi(
+                instances,
+                (code, path, context, results) -> {
+                    if (checkOk(code, completion)) {
+                        completion.onSuccess(1);
+                    }
+                },
+                null);
+    }
+
+    private static boolean checkOk(int code, LoadCaller.Completion completion) {
+        if (Code.get(code) != Code.OK) {
+            completion.onFailure(Code.get(code).name());
+        }
+        return Code.get(code) == Code.OK;
+    }
+
+    @Override
+    public void close() {
+        try {
+            for (ZooKeeper session : sessions) {
+                session.close();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

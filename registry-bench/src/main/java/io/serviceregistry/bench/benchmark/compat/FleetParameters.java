@@ -1,0 +1,28 @@
+package io.serviceregistry.bench.benchmark.compat;
+
+import io.serviceregistry.bench.load.LoadPhases;
+
+/** The numbers of instances and clients, the change rate and the duration of a Eureka or Consul API benchmark. */
+record FleetParameters(int instances, int clients, double changesPerSecond, LoadPhases phases) {
+    private static final int INSTANCES_PER_SERVICE = 100;
+
+    FleetParameters {
+        if (instances < 1 || clients < 1 || !(changesPerSecond > 0)) {
+            throw new IllegalArgumentException("instances, clients, changes: %d, %d, %s (expected: each > 0)"
+                    .formatted(instances, clients, changesPerSecond));
+        }
+    }
+
+    int services() {
+        return Math.max(1, instances / INSTANCES_PER_SERVICE);
+    }
+
+    String service(int instance) {
+        return "service-" + (instance % services());
+    }
+
+    /** Returns a made-up IP address for an instance. Nothing connects to it. */
+    static String host(int instance) {
+        return "10." + ((instance >> 16) & 255) + '.' + ((instance >> 8) & 255) + '.' + (instance & 255);
+    }
+}

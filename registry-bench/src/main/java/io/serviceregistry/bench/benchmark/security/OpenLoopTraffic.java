@@ -1,0 +1,49 @@
+package io.serviceregistry.bench.benchmark.security;
+
+import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstancePreloader;
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadPhases;
+import io.serviceregistry.bench.load.LoadResult;
+import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.bench.load.OpenLoopDriver;
+import io.serviceregistry.bench.load.Workload;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A named group of callers and the rate of their open-loop load. */
+record OpenLoopTraffic(String name, List<LoadCaller> callers, double perSecond) {
+    /** Number of callers; enough that no call waits for a free caller, even though callers back off after a rejection. */
+    static final int CALLERS = 256;
+
+    /** Returns lookup, renewal and registration traffic, each at the given rate, for services whose names start with {@code name}. */
+    static List<OpenLoopTraffic> ofEachKind(LoadTarget target, String name, double perSecond) {
+        InstanceNames names = new InstanceNames(name);
+        // Few enough to fit a low rate limit.
+        long[] few = InstancePreloader.register(target, names, InstanceNames.PER_SERVICE);
+        long[] leases =
+                IntStream.range(0, CALLERS).mapToLong(i -> few[i % few.length]).toArray();
+        Workload.Size size = new Workload.Size(CALLERS, 12, 1, 1, ReadMode.LINEARIZABLE, 1);
+        return Stream.of(Workload.DISCOVER, Workload.RENEW, Workload.REGISTER)
+                .map(kind -> new OpenLoopTraffic(
+                        kind.name().toLowerCase(Locale.ROOT), kind.callers(target, size, names, leases), perSecond))
+                .toList();
+    }
+
+    /** Runs all loads concurrently and returns their results in the same order. */
+    static List<LoadResult> runConcurrently(List<OpenLoopTraffic> all, LoadPhases phases) {
+        Executor threads =
+                loop -> BackgroundThreads.named("traffic").newThread(loop).start();
+        List<CompletableFuture<LoadResult>> running = all.stream()
+                .map(each -> CompletableFuture.supplyAsync(
+                        () -> OpenLoopDriver.run(each.callers, each.perSecond, phases), threads))
+                .toList();
+        return running.stream().map(CompletableFuture::join).toList();
+    }
+}

@@ -1,0 +1,85 @@
+package io.serviceregistry.bench.benchmark.visibility;
+
+import io.serviceregistry.bench.cluster.ClusterRoles.Node;
+import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.load.UnaryCalls;
+import io.serviceregistry.proto.v1.Consistency;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.InstanceSpec;
+import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.ReadOptions;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * An asynchronous client for the instances of one namespace, with one connection per node and an explicit node for each call. Each call
+ * invokes exactly one of its two callbacks, on the connection's event loop.
+ */
+final class NamespaceClient implements AutoCloseable {
+    private final List<Node> nodes;
+    private final String namespace;
+    private final GrpcChannels channels;
+
+    /** Creates a client whose methods identify a node by its index in {@code nodes}. */
+    NamespaceClient(List<Node> nodes, String namespace) {
+        this.nodes = List.copyOf(nodes);
+        this.namespace = namespace;
+        this.channels = new GrpcChannels(nodes.stream().map(Node::address).toList(), 1);
+    }
+
+    List<Node> nodes() {
+        return nodes;
+    }
+
+    /** Returns a registration request. It has no request id because it is never retried. */
+    RegisterRequest registration(InstanceNames.Name name, Duration ttl, Duration removeAfter) {
+        InstanceSpec.Builder instance = SampleInstance.of(name)
+                .setLease(LeasePolicy.newBuilder()
+                        .setTtlMillis(ttl.toMillis())
+                        .setRemoveAfterMillis(removeAfter.toMillis()));
+        instance.getKeyBuilder().setNamespace(namespace);
+        return RegisterRequest.newBuilder().setInstance(instance).build();
+    }
+
+    void register(int node, RegisterRequest request, Runnable acknowledged, Consumer<String> failed) {
+        UnaryCalls.call(
+                channels.forIndex(node),
+                RegistrationServiceGrpc.getRegisterMethod(),
+                request,
+                response -> acknowledged.run(),
+                failed);
+    }
+
+    /** Looks up the instance's service on a node, and reports whether the response contains the instance. */
+    void lookUp(
+            int node,
+            InstanceNames.Name name,
+            Consistency consistency,
+            Consumer<Boolean> found,
+            Consumer<String> failed) {
+        DiscoverRequest request = DiscoverRequest.newBuilder()
+                .setNamespace(namespace)
+                .setService(name.service())
+                .setRead(ReadOptions.newBuilder().setConsistency(consistency))
+                .build();
+        UnaryCalls.call(
+                channels.forIndex(node),
+                DiscoveryServiceGrpc.getDiscoverMethod(),
+                request,
+                response -> found.accept(response.getInstancesList().stream()
+                        .anyMatch(instance ->
+                                instance.getSpec().getKey().getInstanceId().equals(name.id()))),
+                failed);
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+}

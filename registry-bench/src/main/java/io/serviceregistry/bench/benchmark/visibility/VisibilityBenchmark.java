@@ -1,0 +1,86 @@
+package io.serviceregistry.bench.benchmark.visibility;
+
+import io.serviceregistry.bench.cluster.ClusterRoles;
+import io.serviceregistry.bench.cluster.ClusterRoles.Node;
+import io.serviceregistry.bench.report.LatencyHistogram;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.locks.LockSupport;
+
+/** Runs the registration and expiry phases against a running cluster, in a new namespace, with a watch open on every node. */
+final class VisibilityBenchmark {
+    /** Maximum wait for the last watch events. Allows for an election and the following lease grace period on a busy machine. */
+    private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final long POLL_NANOS = 10_000_000;
+
+    private VisibilityBenchmark() {}
+
+    /** Runs the benchmark and blocks until it is complete. */
+    static VisibilityReport run(List<String> addresses, VisibilityPlan plan) {
+        ClusterRoles roles = ClusterRoles.await(addresses);
+        List<Node> nodes = roles.nodes();
+        String namespace = "visible-" + Long.toString(System.currentTimeMillis(), 36);
+        VisibilityErrors errors = new VisibilityErrors();
+        List<LatencyHistogram> joinLatencies = histogramPerNode(nodes, "told by a watch on ");
+        List<LatencyHistogram> expiryLatencies = histogramPerNode(nodes, "lapse told by a watch on ");
+        WatchEventTracker joined = new WatchEventTracker("joined", joinLatencies, errors);
+        WatchEventTracker left = new WatchEventTracker("left", expiryLatencies, errors);
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try (EchoBaseline echo = new EchoBaseline();
+                NamespaceClient client = new NamespaceClient(nodes, namespace);
+                NodeWatches watches = new NodeWatches(nodes, namespace, joined, left)) {
+            RegistrationPhase registrations = new RegistrationPhase(client, plan, joined, errors, timer);
+            registrations.run(echo);
+            new ExpiryPhase(client, plan, left, errors).run();
+            awaitEvents(joined, left, watches);
+            reportMissingEvents(nodes, joined, watches.closeReasons(), errors);
+            reportMissingEvents(nodes, left, watches.closeReasons(), errors);
+            return new VisibilityReport(
+                    registrations.latencies(joinLatencies).stream()
+                            .map(LatencyHistogram::summary)
+                            .toList(),
+                    expiryLatencies.stream().map(LatencyHistogram::summary).toList(),
+                    errors.violations(),
+                    errors.failures(),
+                    ClusterRoles.await(addresses).equals(roles));
+        } finally {
+            timer.shutdownNow();
+        }
+    }
+
+    private static List<LatencyHistogram> histogramPerNode(List<Node> nodes, String prefix) {
+        return nodes.stream()
+                .map(node ->
+                        new LatencyHistogram(prefix + node.id() + (node.isLeader() ? ", which leads" : ", a follower")))
+                .toList();
+    }
+
+    private static void awaitEvents(WatchEventTracker joined, WatchEventTracker left, NodeWatches watches) {
+        long deadline = System.nanoTime() + EVENT_TIMEOUT.toNanos();
+        while (!(joined.allReceived() && left.allReceived())
+                && watches.closeReasons().isEmpty()
+                && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    /** Reports each event that a watch did not receive: as a violation if the watch is still open, and as a failure if it was closed. */
+    static void reportMissingEvents(
+            List<Node> nodes, WatchEventTracker changes, Map<Integer, String> ended, VisibilityErrors errors) {
+        for (int i = 0; i < nodes.size(); i++) {
+            String end = ended.get(i);
+            for (String instanceId : changes.missing(i)) {
+                if (end == null) {
+                    errors.addViolation(
+                            "Reliable", "the watch on " + nodes.get(i).id() + " did not tell of " + instanceId);
+                } else {
+                    errors.addFailure("WATCH_ENDED_" + end);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Benchmark of watch fan-out: the cost and notification latency of many watches of one service on one node. */
+@NullMarked
+package io.serviceregistry.bench.benchmark.watch;
+
+import org.jspecify.annotations.NullMarked;

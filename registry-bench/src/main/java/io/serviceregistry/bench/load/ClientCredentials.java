@@ -1,0 +1,82 @@
+package io.serviceregistry.bench.load;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Metadata;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.MetadataUtils;
+import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.RegistryClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The TLS trust roots and the bearer token with which a client connects to the cluster.
+ *
+ * @param roots a PEM file of CA certificates, or empty for plaintext
+ * @param token empty for an anonymous client
+ */
+public record ClientCredentials(Optional<Path> roots, String token) {
+    public static final ClientCredentials NONE = new ClientCredentials(Optional.empty(), "");
+
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** Reads a token from a file. Accepts the byte order marks and UTF-16 that Windows editors and shells write. */
+    static String readToken(Path file) throws IOException {
+        // Tokens are ASCII, so removing the byte order mark and the zero bytes decodes UTF-16.
+        String token = Files.readString(file, StandardCharsets.ISO_8859_1)
+                .replaceAll("^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)|\\x00", "")
+                .strip();
+        // Rejects a quoted token, JSON, or a variable assignment.
+        if (!token.matches("(?![\"'{]|\\w*TOKEN=[^=])[!-~]+")) {
+            throw new IOException(file + " (expected: one token, and nothing else)");
+        }
+        return token;
+    }
+
+    /** Returns a copy with a different token. */
+    public ClientCredentials withToken(String newToken) {
+        return new ClientCredentials(roots, newToken);
+    }
+
+    /** Returns a {@code RegistryClient} builder that is configured with these credentials. */
+    public RegistryClient.Builder clientBuilder() {
+        RegistryClient.Builder clientBuilder = RegistryClient.builder();
+        roots.map(ClientTls::trusting).ifPresent(clientBuilder::tls);
+        return token.isEmpty() ? clientBuilder : clientBuilder.token(() -> token);
+    }
+
+    /** Returns the gRPC interceptors that attach the token to each call; empty if there is no token. */
+    public List<ClientInterceptor> interceptors() {
+        if (token.isEmpty()) {
+            return List.of();
+        }
+        Metadata headers = new Metadata();
+        headers.put(AUTHORIZATION, "Bearer " + token);
+        return List.of(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    ChannelCredentials transport() {
+        try {
+            return roots.isEmpty()
+                    ? InsecureChannelCredentials.create()
+                    : TlsChannelCredentials.newBuilder()
+                            .trustManager(roots.get().toFile())
+                            .build();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return (roots.isEmpty() ? "plaintext" : "TLS") + (token.isEmpty() ? "" : " with a token");
+    }
+}

@@ -1,0 +1,50 @@
+package io.serviceregistry.bench.load;
+
+import java.util.function.LongConsumer;
+
+/**
+ * A system under load, such as the registry or etcd. Creates callers that perform the same operations on every system, each in the way that
+ * is usual for that system. Closing it closes the connections. Thread-safe.
+ */
+public interface LoadTarget extends AutoCloseable {
+    /** The consistency level of lookups. */
+    enum ReadMode {
+        /** The response reflects every write that was acknowledged before the request. */
+        LINEARIZABLE,
+        /** The response reflects at least the writes made through this target (read-your-writes). */
+        AT_LEAST,
+        /** The response reflects the local state of the queried node, which may be stale. */
+        LOCAL
+    }
+
+    /**
+     * Returns a caller that registers a new instance with a lease in each call.
+     *
+     * @param index the number of the caller, which selects the node
+     * @param leases receives the id of each granted lease, on any thread
+     */
+    LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases);
+
+    /**
+     * Returns a new stream for lease renewals.
+     *
+     * @param index the number of the stream, which selects the node
+     */
+    RenewalStream renewalStream(int index);
+
+    /**
+     * Returns a caller that looks up the instances of a randomly chosen service in each call.
+     *
+     * @param services the number of services to choose from, starting with the first in {@code names}
+     */
+    LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode readMode);
+
+    @Override
+    void close();
+
+    /** A stream on which leases are renewed, shared by several callers. */
+    interface RenewalStream {
+        /** Returns a caller that renews all of the given leases with one message per call. */
+        LoadCaller renewCaller(long[] leaseIds);
+    }
+}

@@ -1,0 +1,185 @@
+package io.serviceregistry.bench.load;
+
+import io.grpc.Channel;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.bench.load.LoadTarget.RenewalStream;
+import io.serviceregistry.proto.v1.Consistency;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.KeepAliveRequest;
+import io.serviceregistry.proto.v1.KeepAliveResponse;
+import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.ReadOptions;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.RequestId;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/**
+ * Generates load on this project's service registry over gRPC. Like the client library, each registering caller has its own client id and
+ * sends request ids, and renewals use the {@code KeepAlive} stream.
+ */
+public final class RegistryLoadTarget implements LoadTarget {
+    private final GrpcChannels channels;
+    private final LeasePolicy lease;
+    private final long seed;
+    private final AtomicLong revision = new AtomicLong();
+    private final AtomicLong registryTimeMillis = new AtomicLong();
+
+    /**
+     * Creates a target with plaintext connections to the given nodes.
+     *
+     * @param ttl the TTL of the leases; instances are removed as soon as their leases expire
+     * @param seed the random seed that selects the services to look up
+     */
+    public RegistryLoadTarget(List<String> addresses, int connectionsPerNode, Duration ttl, long seed) {
+        this(addresses, ClientCredentials.NONE, connectionsPerNode, ttl, Duration.ZERO, seed);
+    }
+
+    /** Creates a target with credentials, whose instances are removed {@code removeAfter} after their leases expire. */
+    public RegistryLoadTarget(
+            List<String> addresses,
+            ClientCredentials credentials,
+            int connectionsPerNode,
+            Duration ttl,
+            Duration removeAfter,
+            long seed) {
+        this.channels = new GrpcChannels(addresses, credentials, connectionsPerNode);
+        this.lease = LeasePolicy.newBuilder()
+                .setTtlMillis(ttl.toMillis())
+                .setRemoveAfterMillis(removeAfter.toMillis())
+                .build();
+        this.seed = seed;
+    }
+
+    @Override
+    public LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases) {
+        return new RegisterCaller(channels.forIndex(index), names, leases);
+    }
+
+    @Override
+    public RenewalStream renewalStream(int index) {
+        PipelinedStream<KeepAliveRequest, KeepAliveResponse> stream =
+                new PipelinedStream<>(channels.forIndex(index), RegistrationServiceGrpc.getKeepAliveMethod());
+        return leaseIds -> new RenewCaller(stream, leaseIds);
+    }
+
+    @Override
+    public LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode freshness) {
+        ReadOptions.Builder read = ReadOptions.newBuilder();
+        switch (freshness) {
+            case LINEARIZABLE -> read.setConsistency(Consistency.CONSISTENCY_LINEARIZABLE);
+            case AT_LEAST ->
+                read.setConsistency(Consistency.CONSISTENCY_AT_LEAST).setMinRevision(revision.get());
+            case LOCAL -> read.setConsistency(Consistency.CONSISTENCY_LOCAL);
+        }
+        DiscoverRequest[] requests = new DiscoverRequest[services];
+        for (int i = 0; i < services; i++) {
+            requests[i] = DiscoverRequest.newBuilder()
+                    .setService(names.service(i))
+                    .setRead(read)
+                    .build();
+        }
+        SplittableRandom order = new SplittableRandom(seed + index);
+        Channel channel = channels.forIndex(index);
+        return completion -> UnaryCalls.call(
+                channel,
+                DiscoveryServiceGrpc.getDiscoverMethod(),
+                requests[order.nextInt(services)],
+                response -> {
+                    if (response.getInstancesCount() == InstanceNames.PER_SERVICE) {
+                        completion.onSuccess(1);
+                    } else {
+                        completion.onFailure("INSTANCES_MISSING");
+                    }
+                },
+                completion::onFailure);
+    }
+
+    @Override
+    public void close() {
+        channels.close();
+    }
+
+    private void observe(ResponseHeader header) {
+        revision.accumulateAndGet(header.getRevision(), Math::max);
+        registryTimeMillis.accumulateAndGet(header.getRegistryTimeMillis(), Math::max);
+    }
+
+    private final class RegisterCaller implements LoadCaller {
+        private final Channel channel;
+        private final InstanceNames names;
+        private final LongConsumer leases;
+        private final String client = UUID.randomUUID().toString();
+        private long sequence;
+
+        RegisterCaller(Channel channel, InstanceNames names, LongConsumer leases) {
+            this.channel = channel;
+            this.names = names;
+            this.leases = leases;
+        }
+
+        @Override
+        public void call(Completion completion) {
+            sequence++;
+            RegisterRequest request = RegisterRequest.newBuilder()
+                    .setRequestId(RequestId.newBuilder()
+                            .setClientId(client)
+                            .setSequence(sequence)
+                            .setLowestUnanswered(sequence)
+                            .setIssuedAtMillis(registryTimeMillis.get()))
+                    .setInstance(SampleInstance.of(names.next()).setLease(lease))
+                    .build();
+            UnaryCalls.call(
+                    channel,
+                    RegistrationServiceGrpc.getRegisterMethod(),
+                    request,
+                    response -> {
+                        observe(response.getHeader());
+                        leases.accept(response.getLeaseId());
+                        completion.onSuccess(1);
+                    },
+                    completion::onFailure);
+        }
+    }
+
+    private record RenewCaller(PipelinedStream<KeepAliveRequest, KeepAliveResponse> stream, KeepAliveRequest request)
+            implements LoadCaller {
+        RenewCaller(PipelinedStream<KeepAliveRequest, KeepAliveResponse> stream, long[] leaseIds) {
+            this(
+                    stream,
+                    KeepAliveRequest.newBuilder()
+                            .addAllLeaseIds(Arrays.stream(leaseIds).boxed().toList())
+                            .build());
+        }
+
+        @Override
+        public void call(Completion completion) {
+            stream.send(request, new PipelinedStream.Callback<>() {
+                @Override
+                public void onResponse(KeepAliveResponse response) {
+                    if (response.getErrorValue() != 0) {
+                        completion.onFailure(response.getError().name().replace("ERROR_REASON_", ""));
+                    } else if (response.getExceptionsCount() > 0) {
+                        completion.onFailure(
+                                response.getExceptions(0).getStatus().name());
+                    } else {
+                        completion.onSuccess(request.getLeaseIdsCount());
+                    }
+                }
+
+                @Override
+                public void onFailure(String reason) {
+                    completion.onFailure(reason);
+                }
+            });
+        }
+    }
+}

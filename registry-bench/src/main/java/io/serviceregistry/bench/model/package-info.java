@@ -1,8 +1,0 @@
-/**
- * A sequential reference model of the registry's state machine, as specified in docs/model.md. It shares no code with the node, so that a
- * bug in the node is not repeated here, and favors readability over speed. Not thread-safe.
- */
-@NullMarked
-package io.serviceregistry.bench.model;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,196 @@
+package io.serviceregistry.bench.robustness.checker;
+
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityChecker.SearchResult;
+import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation;
+import io.serviceregistry.bench.robustness.checker.linearizability.ServiceSpecification;
+import io.serviceregistry.bench.robustness.checker.linearizability.TimedOperation;
+import io.serviceregistry.bench.robustness.history.ExportedLog;
+import io.serviceregistry.bench.robustness.history.HistoryOp;
+import io.serviceregistry.bench.robustness.history.HistoryWriter;
+import io.serviceregistry.bench.robustness.history.StoredHistory;
+import io.serviceregistry.bench.robustness.model.RegistryModel;
+import io.serviceregistry.proto.log.v1.ExportedEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Runs all checkers on a recorded history and on the Raft logs of the nodes. */
+public final class HistoryChecker {
+    /**
+     * Maximum number of linearizability search steps per history partition (about 2 s). Beyond it, the partition is reported as undecided.
+     */
+    static final long MAX_SEARCH_STEPS = 300_000;
+
+    private final Map<String, String> counts = new LinkedHashMap<>();
+    private final List<Violation> violations = new ArrayList<>();
+    private final List<String> undecided = new ArrayList<>();
+
+    private HistoryChecker() {}
+
+    /**
+     * The combined result of the checkers.
+     *
+     * @param counts human-readable statistics, in display order
+     * @param undecided descriptions of the checks that were inconclusive
+     */
+    public record Result(Map<String, String> counts, List<Violation> violations, List<String> undecided) {
+        /** Returns true if there is no violation and no check was inconclusive. */
+        public boolean isClean() {
+            return violations.isEmpty() && undecided.isEmpty();
+        }
+    }
+
+    /**
+     * Checks a history.
+     *
+     * @param logs the exported Raft logs of the nodes; if empty, only the checks that need no log are run
+     */
+    public static Result of(StoredHistory history, List<ExportedLog> logs) throws IOException {
+        return of(history, logs, List.of());
+    }
+
+    /** Like {@link #of(StoredHistory, List)}, with the committed entries that were archived during the run. */
+    static Result of(StoredHistory history, List<ExportedLog> logs, List<ExportedEntry> archive) throws IOException {
+        HistoryChecker check = new HistoryChecker();
+        check.count(history);
+        check.checkLinearizability(history.operations());
+        if (logs.isEmpty()) {
+            check.undecided.add("no logs: log positions, leases and watches were not checked");
+        } else {
+            MergedRaftLog merged = MergedRaftLog.of(logs, archive);
+            if (!archive.isEmpty() && merged.firstIndex() > 0) {
+                check.undecided.add("the archive of the log has a gap: responses before entry " + merged.firstIndex()
+                        + " were not checked against the log");
+            }
+            check.replay(history, merged);
+        }
+        if (!history.tokenUses().isEmpty()) {
+            Result revocations = new TokenRevocationChecker(history).result();
+            check.counts.putAll(revocations.counts());
+            check.violations.addAll(revocations.violations());
+            check.undecided.addAll(revocations.undecided());
+        }
+        return new Result(check.counts, check.violations, check.undecided);
+    }
+
+    private void count(StoredHistory history) {
+        Map<HistoryOp.Kind, Map<String, Integer>> kinds = new TreeMap<>();
+        for (HistoryOp op : history.operations()) {
+            String outcome = op.isSuccess()
+                    ? "ok"
+                    : op.isOk() ? "rejected" : op.isNotApplied() ? "not applied" : "indeterminate";
+            kinds.computeIfAbsent(op.kind(), kind -> new TreeMap<>()).merge(outcome, 1, Integer::sum);
+        }
+        counts.put("operations", Integer.toString(history.operations().size()));
+        kinds.forEach((kind, outcomes) -> counts.put("  " + kind.name().toLowerCase(Locale.ROOT), format(outcomes)));
+    }
+
+    static String format(Map<String, Integer> counts) {
+        return counts.toString().replaceAll("[{}]", "");
+    }
+
+    /** Runs only the linearizability search, and returns its violations. */
+    static List<Violation> linearizabilityViolations(List<HistoryOp> operations) {
+        HistoryChecker check = new HistoryChecker();
+        check.checkLinearizability(operations);
+        return check.violations;
+    }
+
+    /**
+     * Searches for a linearization of each history partition. Reads without a client id are omitted, because hundreds of them are
+     * concurrent. Omitting reads cannot cause a false violation.
+     */
+    private void checkLinearizability(List<HistoryOp> all) {
+        List<HistoryOp> operations = all.stream()
+                .filter(op -> op.record().getClient() != HistoryWriter.NO_CLIENT)
+                .toList();
+        long tries = 0;
+        int parts = 0;
+        int largest = 0;
+        for (var part : HistoryPartitioner.of(operations).entrySet()) {
+            List<TimedOperation<ServiceOperation>> calls = part.getValue();
+            SearchResult<ServiceOperation> finding = ServiceSpecification.check(calls, MAX_SEARCH_STEPS);
+            parts++;
+            largest = Math.max(largest, calls.size());
+            tries += finding.steps();
+            switch (finding.verdict()) {
+                case LINEARIZABLE -> {}
+                case NOT_LINEARIZABLE ->
+                    violations.add(new Violation(
+                            "Linearizable",
+                            part.getKey() + ": no linearization explains the responses; of " + calls.size()
+                                    + " operations " + finding.furthest() + " can be ordered, but not "
+                                    + finding.stuck()));
+                case UNDECIDED ->
+                    undecided.add(part.getKey() + ": search abandoned after " + finding.steps() + " steps on "
+                            + calls.size() + " operations");
+            }
+        }
+        counts.put("linearizability partitions", parts + ", of up to " + largest + " operations");
+        counts.put("  search steps", Long.toString(tries));
+    }
+
+    private void replay(StoredHistory history, MergedRaftLog log) throws IOException {
+        ResponseChecker responses = new ResponseChecker(history.operations());
+        LeaseExpiryChecker leases = new LeaseExpiryChecker(history.operations());
+        ExpectedEventCollector truth = new ExpectedEventCollector();
+        RegistryModel model = log.replay(List.of(responses, leases, truth));
+        violations.addAll(log.violations());
+        violations.addAll(truth.violations());
+        violations.addAll(responses.finish(log.uncommitted()));
+        violations.addAll(leases.finish(model));
+        counts.put(
+                "log entries", log.entries().size() + ", " + log.uncommitted().size() + " more uncommitted");
+        counts.put("  revisions", Long.toString(truth.revision()));
+        counts.put("  digest comparisons", Integer.toString(truth.comparisons()));
+        counts.put("responses checked against the log", Integer.toString(responses.checked()));
+        counts.put("  not checked", Integer.toString(responses.skipped()));
+        counts.put("leases granted", Integer.toString(leases.granted()));
+        counts.put("  renewals", Long.toString(leases.renewals()));
+        counts.put("  expiries", Integer.toString(leases.lateness().size()));
+        counts.put("  late by, in ms of registry time", distribution(leases.lateness()));
+        checkWatches(history, truth);
+        counts.put("lost acknowledgements", countViolations("AckedMeansDurable"));
+        counts.put("stale or wrong reads", countViolations("Linearizable", "LabelledReads", "MonotonicReads"));
+        counts.put("wrong expirations", countViolations("NoEarlyExpiry"));
+    }
+
+    private void checkWatches(StoredHistory history, ExpectedEventCollector logged) throws IOException {
+        ExpectedEvents truth = logged.expectedEvents();
+        int before = violations.size();
+        int deliveries = 0;
+        int older = 0;
+        for (var checkWatches : history.watches().entrySet()) {
+            RecordedWatch recorded = RecordedWatch.of(checkWatches.getKey(), checkWatches.getValue());
+            deliveries += recorded.deliveries();
+            older += WatchChecker.countStepsBefore(truth, recorded.steps());
+            violations.addAll(recorded.check(truth));
+        }
+        counts.put("watches", Integer.toString(history.watches().size()));
+        counts.put("  deliveries", Integer.toString(deliveries));
+        counts.put("  steps older than the log", Integer.toString(older));
+        counts.put("  errors", Integer.toString(violations.size() - before));
+    }
+
+    private String countViolations(String... names) {
+        List<String> wanted = List.of(names);
+        return Long.toString(violations.stream()
+                .filter(violation -> wanted.contains(violation.promise()))
+                .count());
+    }
+
+    private static String distribution(List<Long> ascending) {
+        return ascending.isEmpty()
+                ? "none"
+                : "p50 %d, p99 %d, max %d"
+                        .formatted(
+                                ascending.get(ascending.size() / 2),
+                                ascending.get(ascending.size() * 99 / 100),
+                                ascending.get(ascending.size() - 1));
+    }
+}

@@ -1,0 +1,341 @@
+package io.serviceregistry.bench.robustness.checker;
+
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.history.HistoryOp;
+import io.serviceregistry.bench.robustness.model.CommandEffect;
+import io.serviceregistry.bench.robustness.model.InstanceName;
+import io.serviceregistry.bench.robustness.model.LoggedPosition;
+import io.serviceregistry.bench.robustness.model.ModelChange;
+import io.serviceregistry.bench.robustness.model.RegistryModel;
+import io.serviceregistry.proto.log.v1.ExportedEntry;
+import io.serviceregistry.proto.log.v1.LeaseRecord;
+import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.v1.ChangeReason;
+import io.serviceregistry.proto.v1.EffectiveStatus;
+import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.RegisterResponse;
+import io.serviceregistry.proto.v1.RenewResponse;
+import io.serviceregistry.proto.v1.Renewal;
+import io.serviceregistry.proto.v1.RenewalStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Checks that leases expire neither early nor late: in registry time according to the Raft log, and in real time according to the client
+ * history.
+ *
+ * <p>Expiries are taken from the model, which matches the nodes as long as {@link ResponseChecker} finds no wrong read. The last renewal of
+ * each lease and the grace period are tracked here independently of the model. Single-use and not thread-safe.
+ */
+public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
+    /**
+     * Maximum delay of a lease expiry under one leader, in registry time: 1 s until the leader repeats a lost proposal, 1 s for a new
+     * leader to find the due leases, and 0.5 s for replication rounds.
+     */
+    public static final long MAX_LATENESS_MILLIS = 2_500;
+
+    /** Additional expiry delay allowed per leader change, because a new leader must first find the due leases. */
+    private static final long PER_LEADER_MILLIS = 1_000;
+
+    private static final int MAX_VIOLATIONS = 100;
+    private static final long ROUNDING_MILLIS = 2; // registry time is rounded to milliseconds at both ends
+
+    private static final class LeaseState {
+        private final String name;
+        private final long ttlMillis;
+        private long renewedMillis;
+
+        private LeaseState(String name, long ttlMillis, long renewedMillis) {
+            this.name = name;
+            this.ttlMillis = ttlMillis;
+            this.renewedMillis = renewedMillis;
+        }
+    }
+
+    /** A lease expiry found in the log, which is checked against real time after the replay. */
+    private record Expiry(long leaseId, String name, long ttlMillis, LoggedPosition place) {}
+
+    private final List<HistoryOp> operations;
+    private final Map<Long, LeaseState> leases = new HashMap<>();
+    private final List<Expiry> expiries = new ArrayList<>();
+    private final List<Long> lateness = new ArrayList<>();
+    private final List<Long> termStartsMillis = new ArrayList<>();
+    private final List<Violation> violations = new ArrayList<>();
+    private long graceMillis;
+    private long graceUntilMillis;
+    private long renewals;
+    private int granted;
+
+    /** Creates a checker for the leases of a history, and checks lease fencing immediately. */
+    public LeaseExpiryChecker(List<HistoryOp> operations) {
+        this.operations = operations;
+        checkFencing();
+    }
+
+    @Override
+    public void begin(RegistryModel model) {
+        graceMillis = model.graceMillis();
+        graceUntilMillis = model.graceUntilMillis();
+        // A snapshot stores only the deadline of a lease, so the time of the last renewal is derived from it.
+        for (LeaseRecord lease : model.leases()) {
+            if (lease.hasDeadlineMillis()) {
+                leases.put(
+                        lease.getLeaseId(),
+                        new LeaseState(
+                                lease.getKey().getInstanceId(),
+                                lease.getTtlMillis(),
+                                lease.getDeadlineMillis() - lease.getTtlMillis()));
+            }
+        }
+    }
+
+    @Override
+    public void after(ExportedEntry entry, List<CommandEffect> effects, RegistryModel model) {
+        for (CommandEffect effect : effects) {
+            if (effect.executed()) {
+                track(effect, entry.getTerm(), model.nowMillis());
+            }
+        }
+    }
+
+    private void track(CommandEffect effect, long term, long nowMillis) {
+        LoggedCommand command = effect.command();
+        if (command.hasBeginTerm() && command.getBeginTerm().getProposerTerm() == term) {
+            graceUntilMillis = nowMillis + graceMillis;
+            termStartsMillis.add(nowMillis);
+        } else if (command.hasAdoptSettings()) {
+            graceMillis = command.getAdoptSettings().getSettings().getGraceMillis();
+        } else if (command.hasRegister() && effect.outcome().hasRegisteredLeaseId()) {
+            granted++;
+            leases.put(
+                    effect.outcome().getRegisteredLeaseId(),
+                    new LeaseState(
+                            effect.changes().get(0).name().toString(),
+                            command.getRegister().getSpec().getTtlMillis(),
+                            nowMillis));
+        } else if (effect.outcome().hasRenewed()) {
+            long leaseId = 0;
+            for (long delta : command.getRenew().getLeaseIdDeltasList()) {
+                leaseId += delta;
+                LeaseState tracked = leases.get(leaseId);
+                if (tracked != null) {
+                    tracked.renewedMillis = nowMillis;
+                    renewals++;
+                }
+            }
+        }
+        for (ModelChange change : effect.changes()) {
+            if (isExpiry(change)) {
+                expired(change.before().map(Instance::getLeaseId).orElse(0L), effect.position(), nowMillis);
+            }
+        }
+    }
+
+    private static boolean isExpiry(ModelChange change) {
+        boolean was = change.before()
+                .filter(before -> before.getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED)
+                .isPresent();
+        return !was
+                && (change.reason() == ChangeReason.CHANGE_REASON_LAPSED
+                        || change.reason() == ChangeReason.CHANGE_REASON_EXPIRED);
+    }
+
+    private void expired(long leaseId, LoggedPosition place, long nowMillis) {
+        LeaseState tracked = leases.get(leaseId);
+        if (tracked == null) {
+            violated("NoEarlyExpiry", "lease " + leaseId + " expired at " + place + ", but was never granted");
+            return;
+        }
+        long deadline = tracked.renewedMillis + tracked.ttlMillis;
+        long due = Math.max(deadline, Math.min(graceUntilMillis, deadline + tracked.ttlMillis));
+        if (tracked.ttlMillis == 0 || nowMillis < due) {
+            violated(
+                    "NoEarlyExpiry",
+                    "lease " + leaseId + " of " + tracked.name + ", last renewed at " + tracked.renewedMillis
+                            + " ms of registry time with a TTL of " + tracked.ttlMillis + ", expired at " + nowMillis
+                            + " (expected: at " + due + " or later), entry " + place);
+            return;
+        }
+        checkLateness(leaseId, tracked, due, nowMillis);
+        expiries.add(new Expiry(leaseId, tracked.name, tracked.ttlMillis, place));
+    }
+
+    private void checkLateness(long leaseId, LeaseState tracked, long dueMillis, long nowMillis) {
+        lateness.add(nowMillis - dueMillis);
+        if (nowMillis - dueMillis > maxLateness(dueMillis)) {
+            violated(
+                    "EventualExpiry",
+                    "lease " + leaseId + " of " + tracked.name + " expired " + (nowMillis - dueMillis)
+                            + " ms of registry time late (expected: at most " + maxLateness(dueMillis) + ')');
+        }
+    }
+
+    private long maxLateness(long dueMillis) {
+        long leaders =
+                termStartsMillis.stream().filter(begun -> begun >= dueMillis).count();
+        return MAX_LATENESS_MILLIS + leaders * PER_LEADER_MILLIS;
+    }
+
+    /** Runs the final checks on the model that the replay produced, and returns all violations. */
+    public List<Violation> finish(RegistryModel model) {
+        for (LeaseRecord lease : model.leases()) {
+            boolean expired = model.find(InstanceName.of(lease.getKey()))
+                    .filter(instance -> instance.getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED)
+                    .isPresent();
+            long due = model.expiresAtMillis(lease);
+            long overdue = expired ? 0 : model.nowMillis() - due;
+            if (lease.hasDeadlineMillis() && overdue > maxLateness(due)) {
+                violated(
+                        "EventualExpiry",
+                        "lease " + lease.getLeaseId() + " is overdue by " + overdue
+                                + " ms of registry time at the end");
+            }
+        }
+        checkRealTime();
+        return violations;
+    }
+
+    /** Checks that no client observed a lease expiry less than one TTL of real time after the last preceding renewal was sent. */
+    private void checkRealTime() {
+        NavigableMap<LoggedPosition, Long> seen = firstSeen();
+        Map<Long, NavigableMap<LoggedPosition, Long>> renewed = new HashMap<>();
+        for (HistoryOp op : operations) {
+            if (op.isSuccess() && op.response() instanceof RegisterResponse registered) {
+                renewed.computeIfAbsent(registered.getLeaseId(), lease -> new TreeMap<>())
+                        .put(ResponseChecker.position(op), op.callNanos());
+            } else if (op.isSuccess() && op.response() instanceof RenewResponse renewals) {
+                for (Renewal one : renewals.getRenewalsList()) {
+                    if (isAlive(one)) {
+                        renewed.computeIfAbsent(one.getLeaseId(), lease -> new TreeMap<>())
+                                .merge(ResponseChecker.position(op), op.callNanos(), Math::max);
+                    }
+                }
+            }
+        }
+        for (Expiry expiry : expiries) {
+            var last = renewed.getOrDefault(expiry.leaseId(), new TreeMap<>()).lowerEntry(expiry.place());
+            var evidence = seen.ceilingEntry(expiry.place());
+            if (last != null
+                    && evidence != null
+                    && evidence.getValue() - last.getValue() < (expiry.ttlMillis() - ROUNDING_MILLIS) * 1_000_000) {
+                violated(
+                        "NoEarlyExpiry",
+                        "lease " + expiry.leaseId() + " of " + expiry.name() + " was observed as expired "
+                                + (evidence.getValue() - last.getValue()) / 1_000_000
+                                + " ms of real time after a renewal was sent, with a TTL of "
+                                + expiry.ttlMillis());
+            }
+        }
+    }
+
+    /** Maps each log position in a response to the earliest time at which a client received that position or a later one. */
+    private NavigableMap<LoggedPosition, Long> firstSeen() {
+        NavigableMap<LoggedPosition, Long> returns = new TreeMap<>();
+        operations.stream()
+                .filter(HistoryOp::isOk)
+                .forEach(op -> returns.merge(ResponseChecker.position(op), op.returnNanos(), Math::min));
+        long earliest = Long.MAX_VALUE;
+        for (var entry : returns.descendingMap().entrySet()) {
+            earliest = Math.min(earliest, entry.getValue());
+            entry.setValue(earliest);
+        }
+        return returns;
+    }
+
+    private static boolean isAlive(Renewal renewal) {
+        return renewal.getStatus() == RenewalStatus.RENEWAL_STATUS_RENEWED
+                || renewal.getStatus() == RenewalStatus.RENEWAL_STATUS_RECOVERED;
+    }
+
+    private record Grant(long returnNanos, long leaseId) {}
+
+    /**
+     * Checks lease fencing: lease ids increase in real time, and once a registration is acknowledged, no older lease of that instance is
+     * accepted.
+     */
+    private void checkFencing() {
+        Map<Long, InstanceName> instanceByLease = new HashMap<>();
+        Map<InstanceName, List<Grant>> grants = new HashMap<>();
+        List<HistoryOp> registered = operations.stream()
+                .filter(op -> op.isSuccess() && op.kind() == HistoryOp.Kind.REGISTER)
+                .sorted(Comparator.comparingLong(HistoryOp::returnNanos))
+                .toList();
+        List<HistoryOp> byCall = operations.stream()
+                .filter(HistoryOp::isSuccess)
+                .sorted(Comparator.comparingLong(HistoryOp::callNanos))
+                .toList();
+        for (HistoryOp op : registered) {
+            InstanceName name = InstanceName.of(op.register().getInstance().getKey());
+            long leaseId = ((RegisterResponse) op.response()).getLeaseId();
+            if (instanceByLease.put(leaseId, name) != null) {
+                violated("FencedAfterReplacement", "lease " + leaseId + " was granted twice, to " + name);
+            }
+            grants.computeIfAbsent(name, none -> new ArrayList<>()).add(new Grant(op.returnNanos(), leaseId));
+        }
+        int from = 0;
+        long newest = 0;
+        for (HistoryOp op : byCall) {
+            for (; from < registered.size() && registered.get(from).returnNanos() < op.callNanos(); from++) {
+                newest = Math.max(
+                        newest, ((RegisterResponse) registered.get(from).response()).getLeaseId());
+            }
+            if (op.response() instanceof RegisterResponse response && response.getLeaseId() < newest) {
+                violated(
+                        "FencedAfterReplacement",
+                        op.describe() + ": lease " + response.getLeaseId() + " was granted after " + newest);
+            }
+            for (long leaseId : acceptedLeases(op)) {
+                InstanceName name = instanceByLease.get(leaseId);
+                if (name != null) {
+                    grants.getOrDefault(name, List.of()).stream()
+                            .filter(grant -> grant.leaseId() > leaseId && grant.returnNanos() < op.callNanos())
+                            .findFirst()
+                            .ifPresent(grant -> violated(
+                                    "FencedAfterReplacement",
+                                    op.describe() + ": lease " + leaseId + " was accepted although " + grant.leaseId()
+                                            + " had been granted before"));
+                }
+            }
+        }
+    }
+
+    private static List<Long> acceptedLeases(HistoryOp op) {
+        return switch (op.kind()) {
+            case RENEW ->
+                ((RenewResponse) op.response())
+                        .getRenewalsList().stream()
+                                .filter(LeaseExpiryChecker::isAlive)
+                                .map(Renewal::getLeaseId)
+                                .toList();
+            case UPDATE -> List.of(op.update().getLeaseId());
+            case DEREGISTER -> List.of(op.deregister().getLeaseId());
+            default -> List.of();
+        };
+    }
+
+    /** Returns the number of leases granted in the log. */
+    public int granted() {
+        return granted;
+    }
+
+    /** Returns the number of lease renewals in the log. */
+    public long renewals() {
+        return renewals;
+    }
+
+    /** Returns the delay of each lease expiry in milliseconds of registry time, in ascending order. */
+    public List<Long> lateness() {
+        return lateness.stream().sorted().toList();
+    }
+
+    private void violated(String promise, String what) {
+        if (violations.size() < MAX_VIOLATIONS) {
+            violations.add(new Violation(promise, what));
+        }
+    }
+}

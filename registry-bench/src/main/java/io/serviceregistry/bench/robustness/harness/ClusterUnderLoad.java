@@ -1,0 +1,217 @@
+package io.serviceregistry.bench.robustness.harness;
+
+import io.serviceregistry.bench.cluster.Polling;
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.robustness.inject.FakeWallClocks;
+import io.serviceregistry.bench.robustness.inject.FaultTarget;
+import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
+import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
+import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
+import io.serviceregistry.bench.robustness.workload.LogFiller;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** A cluster of node processes with a running workload, into which faults can be injected. */
+public final class ClusterUnderLoad extends MonitoredCluster implements FaultTarget {
+    /** The interval between certificate renewals. */
+    private static final Duration CERTIFICATE_RENEWAL = Duration.ofSeconds(10);
+
+    /**
+     * The maximum TLS connection age, which is shorter than the lifetime of a root CA. Calls get a sixth of it to finish, which must exceed
+     * the 2 s deadline of the late-renewing clients.
+     */
+    private static final Duration CONNECTION_AGE = Duration.ofSeconds(15);
+
+    private final ScheduledExecutorService renewer =
+            Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("certificates"));
+    private final RobustnessPlan plan;
+    private final FaultEnvironment environment;
+    private final Set<String> faulty = ConcurrentHashMap.newKeySet();
+    private final Set<String> down = ConcurrentHashMap.newKeySet();
+    private final List<Violation> unexpectedExits = new ArrayList<>();
+    private final FaultWorkload workload;
+
+    /**
+     * @param environment the network, clocks and disks on which the nodes run
+     */
+    ClusterUnderLoad(RobustnessPlan plan, FaultEnvironment environment) {
+        super(planned(plan, environment), SLOW_POLL);
+        this.plan = plan;
+        this.environment = environment;
+        this.workload = new FaultWorkload(plan, cluster(), faulty);
+    }
+
+    private static RegistryCluster planned(RobustnessPlan plan, FaultEnvironment environment) {
+        RegistryCluster cluster =
+                new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings(), environment.site());
+        if (plan.httpWriters()) {
+            cluster.withHttp().withSettings(id -> ConcurrentHttpWriters.SETTINGS);
+        }
+        return plan.secure() ? cluster.withTls(CONNECTION_AGE).withAccessControl() : cluster;
+    }
+
+    /**
+     * Starts the nodes and then the workload, and reports the progress.
+     *
+     * @throws IllegalStateException if the cluster does not become healthy
+     */
+    void start(Consumer<String> progress) {
+        start();
+        cluster().certificates().ifPresent(files -> {
+            var unused = renewer.scheduleWithFixedDelay(
+                    files::renew, CERTIFICATE_RENEWAL.toSeconds(), CERTIFICATE_RENEWAL.toSeconds(), TimeUnit.SECONDS);
+        });
+        workload.start(calls().get(0), progress);
+    }
+
+    public FaultWorkload workload() {
+        return workload;
+    }
+
+    @Override
+    public Optional<String> leader() {
+        return poller().leader();
+    }
+
+    @Override
+    public void markFaulty(String node) {
+        faulty.add(node);
+    }
+
+    @Override
+    public void expectExit(String node) {
+        down.add(node);
+    }
+
+    @Override
+    public synchronized void restart(String node) {
+        poller().invalidate(node);
+        super.restart(node);
+        down.remove(node);
+    }
+
+    @Override
+    public Path dataDirectory(String node) {
+        return plan.directory().resolve(node);
+    }
+
+    @Override
+    public void growLog() {
+        LogFiller.write(cluster());
+    }
+
+    public boolean hasNetwork() {
+        return environment.hasNetwork();
+    }
+
+    @Override
+    public NetworkNamespaces network() {
+        return environment.network();
+    }
+
+    @Override
+    public FakeWallClocks clocks() {
+        return environment.clocks();
+    }
+
+    @Override
+    public PowerLossDisks disks() {
+        return environment.disks();
+    }
+
+    @Override
+    public List<InetSocketAddress> listenAddresses(String node) {
+        return cluster().listenAddresses(node);
+    }
+
+    @Override
+    public void sleep(Duration time) {
+        Polling.sleep(time);
+    }
+
+    /**
+     * Waits until all nodes are ready, agree on the leader, and have applied every entry that was known to be committed at the time of the
+     * call.
+     *
+     * @return empty on success, or the problem if a node has exited or {@link Polling#TIMEOUT} has elapsed
+     */
+    public Optional<String> awaitHealth() {
+        long goal =
+                Math.max(poller().commitIndex(), workload.recorded().history().lastLogIndex());
+        Polling.until(() ->
+                findExitedNode().isPresent() || poller().healthProblem(goal).isEmpty());
+        Optional<String> problem = findExitedNode().or(() -> poller().healthProblem(goal));
+        if (problem.isEmpty()) {
+            faulty.clear();
+        }
+        return problem;
+    }
+
+    /** Returns a description of the first node that has exited, if any. Such a node is not restarted. */
+    private Optional<String> findExitedNode() {
+        return nodes().stream()
+                .filter(node -> !process(node).isAlive())
+                .map(node -> node + " has exited with code "
+                        + process(node).exitCode().orElseThrow())
+                .findFirst();
+    }
+
+    /** Returns {@link #violations} plus the real-time order violations in the history so far. Slower, because it reads the history file. */
+    public List<Violation> violationsInHistory() {
+        List<Violation> violations = violations();
+        violations.addAll(workload.recorded().realTimeViolations());
+        return violations;
+    }
+
+    /** Returns the violations found so far, without checking the recorded history. */
+    public List<Violation> violations() {
+        List<Violation> violations = workload.violations();
+        violations.addAll(digests().violations());
+        for (String node : nodes()) {
+            if (!down.contains(node) && !process(node).isAlive()) {
+                down.add(node);
+                unexpectedExits.add(new Violation(
+                        "Availability",
+                        node + " exited unexpectedly with code "
+                                + process(node).exitCode().orElse(-1)));
+            }
+        }
+        violations.addAll(unexpectedExits);
+        return violations;
+    }
+
+    /**
+     * Stops the workload and the nodes, checks the history, and returns the report with the checkers' results and the skipped faults added.
+     */
+    RobustnessReport stopAndCheck(RobustnessReport report) {
+        RobustnessReport stopAndCheck = workload.recorded().stopAndCheck(cluster(), report);
+        List<String> skipped = new ArrayList<>(environment.skipped());
+        skipped.addAll(stopAndCheck.skipped());
+        if (!stopAndCheck.isClean()) {
+            environment.saveDisks();
+        }
+        return new RobustnessReport(stopAndCheck.violations(), skipped, stopAndCheck.counts());
+    }
+
+    @Override
+    public void close() {
+        if (markClosed()) {
+            renewer.shutdownNow();
+            workload.stop();
+            super.close();
+            workload.close();
+        }
+    }
+}

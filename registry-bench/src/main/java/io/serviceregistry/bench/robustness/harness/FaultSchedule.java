@@ -1,0 +1,114 @@
+package io.serviceregistry.bench.robustness.harness;
+
+import io.serviceregistry.bench.robustness.inject.ClockFaults;
+import io.serviceregistry.bench.robustness.inject.DiskFaults;
+import io.serviceregistry.bench.robustness.inject.FakeWallClocks;
+import io.serviceregistry.bench.robustness.inject.FaultType;
+import io.serviceregistry.bench.robustness.inject.NetworkFaults;
+import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
+import io.serviceregistry.bench.robustness.inject.PowerCuts;
+import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
+import io.serviceregistry.bench.robustness.inject.ProcessFaults;
+import io.serviceregistry.testkit.Strace;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The faults that a robustness test injects into a cluster under load.
+ *
+ * @param kinds the fault types, which are injected equally often; a type that is listed twice is injected twice as often
+ * @param faults the total number of faults
+ * @param targetsLeader whether every fault hits the leader, which then receives bursts of reads; otherwise any node can be hit
+ * @param allowsOverlap whether two faults may be active at the same time
+ */
+public record FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLeader, boolean allowsOverlap) {
+    /** Creates a fault schedule, and adds the network, clocks or disks that its faults need to the environment. */
+    public interface Factory {
+        FaultSchedule create(FaultEnvironment environment);
+    }
+
+    public FaultSchedule {
+        kinds = List.copyOf(kinds);
+        if (faults < 0) {
+            throw new IllegalArgumentException("faults: " + faults + " (expected: >= 0)");
+        }
+    }
+
+    /** Returns a schedule that kills, pauses and partitions the leader as often as the plan specifies. */
+    public static Factory leader(RobustnessPlan plan) {
+        return environment -> {
+            List<FaultType> kinds = new ArrayList<>(Collections.nCopies(plan.kills(), ProcessFaults.KILL));
+            kinds.addAll(Collections.nCopies(plan.pauses(), ProcessFaults.PAUSE));
+            if (plan.isolations() > 0
+                    && environment.checkAvailable(
+                            plan.isolations() + " isolations", NetworkNamespaces.unavailableReason())) {
+                kinds.addAll(Collections.nCopies(plan.isolations(), NetworkFaults.LEADER_ISOLATED));
+                environment.addNetwork();
+            }
+            return new FaultSchedule(kinds, kinds.size(), true, false);
+        };
+    }
+
+    /** Returns an empty schedule, for a scenario that injects its own faults. */
+    public static Factory none() {
+        return environment -> new FaultSchedule(List.of(), 0, false, false);
+    }
+
+    /** Returns a schedule that takes all nodes down once, for three times the longest TTL. */
+    public static Factory outage() {
+        return environment -> new FaultSchedule(List.of(ProcessFaults.OUTAGE), 1, false, false);
+    }
+
+    /**
+     * Returns a schedule of partial power cuts, and sets up the disks for them. {@code PowerLossScenario} uses the same disks, but cuts all nodes.
+     */
+    public static Factory power(int cuts) {
+        return environment -> {
+            boolean possible = environment.checkAvailable(cuts + " power cuts", PowerLossDisks.unavailableReason());
+            if (possible) {
+                environment.addPowerLossDisks();
+            }
+            return new FaultSchedule(PowerCuts.PARTIAL, possible ? cuts : 0, false, false);
+        };
+    }
+
+    /** Returns an empty schedule with a network that can be partitioned, for {@code FileCorruptionScenario}. */
+    public static Factory damage(int faults) {
+        return environment -> {
+            if (environment.checkAvailable("partitions", NetworkNamespaces.unavailableReason())) {
+                environment.addNetwork();
+            }
+            return new FaultSchedule(List.of(), faults, false, false);
+        };
+    }
+
+    /** Returns a schedule of {@code faults} faults, drawn from all types that this machine supports. */
+    public static Factory storm(RobustnessPlan plan, int faults) {
+        return environment -> {
+            List<FaultType> kinds = new ArrayList<>(ProcessFaults.ALL);
+            if (environment.checkAvailable("slow and failing disks", Strace.unavailableReason())) {
+                kinds.addAll(DiskFaults.SYSCALL_FAULTS);
+            }
+            String last = "n" + plan.nodes();
+            try {
+                kinds.add(DiskFaults.full(last, environment.addSmallDisk(last)));
+            } catch (IllegalStateException e) {
+                environment.checkAvailable("full disk", Optional.of(String.valueOf(e.getMessage())));
+            }
+            if (environment.checkAvailable("network faults", NetworkNamespaces.unavailableReason())) {
+                kinds.addAll(NetworkFaults.ALL);
+                if (environment.checkAvailable("slow links", NetworkNamespaces.redirectUnavailableReason())) {
+                    kinds.add(NetworkFaults.SLOW_LINKS);
+                }
+                environment.addNetwork();
+            }
+            if (environment.checkAvailable("wall clock jumps", FakeWallClocks.unavailableReason())) {
+                kinds.addAll(ClockFaults.ALL);
+                environment.addClocks();
+            }
+            return new FaultSchedule(kinds, faults, false, true);
+        };
+    }
+}

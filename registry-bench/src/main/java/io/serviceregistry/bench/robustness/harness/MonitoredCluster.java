@@ -1,0 +1,154 @@
+package io.serviceregistry.bench.robustness.harness;
+
+import io.serviceregistry.bench.cluster.Polling;
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.robustness.checker.DigestChecker;
+import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
+import io.serviceregistry.testkit.ServerProcess;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A cluster of node processes whose status is polled continuously. Driven by one thread; {@link #close} may be called by another, such as a
+ * shutdown hook, and then stops everything immediately.
+ */
+public class MonitoredCluster implements AutoCloseable {
+    /** The polling interval for scenarios that time events to a few hundredths of a second. */
+    private static final Duration FAST_POLL = Duration.ofMillis(20);
+
+    /** The polling interval for scenarios that only need the current leader and health. */
+    static final Duration SLOW_POLL = Duration.ofMillis(80);
+
+    private final RegistryCluster cluster;
+    private final Duration pollInterval;
+    private final ScheduledExecutorService timer =
+            Executors.newScheduledThreadPool(2, BackgroundThreads.named("watch"));
+    private final Map<String, SingleNodeClient> calls = new ConcurrentHashMap<>();
+    private final DigestChecker digests = new DigestChecker();
+    private volatile ClusterStatusPoller poller;
+    private boolean closed; // guarded by this
+
+    public MonitoredCluster(RobustnessPlan plan) {
+        this(new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings()), FAST_POLL);
+    }
+
+    /**
+     * @param pollInterval the interval between status requests to each node
+     */
+    MonitoredCluster(RegistryCluster planned, Duration pollInterval) {
+        cluster = planned;
+        this.pollInterval = pollInterval;
+        poller = newPoller(planned.ids());
+    }
+
+    private ClusterStatusPoller newPoller(List<String> nodes) {
+        return new ClusterStatusPoller(nodes.stream().map(this::calls).toList(), digests);
+    }
+
+    /** Replaces the set of nodes that are polled and must be healthy. */
+    final void setMonitoredNodes(List<String> nodes) {
+        poller = newPoller(nodes);
+    }
+
+    /**
+     * Starts the nodes and waits until the cluster is healthy.
+     *
+     * @throws IllegalStateException if it does not become healthy in time
+     */
+    public void start() {
+        cluster.ids().forEach(this::restart);
+        var unused = timer.scheduleAtFixedRate(() -> poller.poll(), 0, pollInterval.toMillis(), TimeUnit.MILLISECONDS);
+        awaitHealthy("at the start");
+        cluster.authorizeLoad();
+    }
+
+    /** Starts a node that is not running. */
+    public synchronized void restart(String node) {
+        if (closed) {
+            throw new IllegalStateException("the cluster is already closed");
+        }
+        cluster.start(node);
+    }
+
+    /** Waits until all nodes agree on the leader, and have applied every entry that is currently known to be committed. */
+    public final void awaitHealthy(String when) {
+        long goal = poller.commitIndex();
+        if (!Polling.until(() -> poller.healthProblem(goal).isEmpty())) {
+            throw new IllegalStateException("the cluster is not healthy " + when + ": "
+                    + poller.healthProblem(goal).orElse("it recovered only after the timeout"));
+        }
+    }
+
+    public final RegistryCluster cluster() {
+        return cluster;
+    }
+
+    /** Returns the ids of the monitored nodes, including faulty ones. */
+    public List<String> nodes() {
+        return poller.nodes();
+    }
+
+    public final List<String> addresses() {
+        return nodes().stream().map(cluster::address).toList();
+    }
+
+    public ServerProcess process(String node) {
+        return cluster.process(node);
+    }
+
+    /** Returns a client for a node, on a connection that the workload does not share. */
+    public final SingleNodeClient calls(String node) {
+        return calls.computeIfAbsent(
+                node, id -> new SingleNodeClient(id, cluster.address(id), cluster.operator(), timer));
+    }
+
+    /** Returns a client for each monitored node. */
+    public final List<SingleNodeClient> calls() {
+        return nodes().stream().map(this::calls).toList();
+    }
+
+    public final ClusterStatusPoller poller() {
+        return poller;
+    }
+
+    public final DigestChecker digests() {
+        return digests;
+    }
+
+    /**
+     * Waits until all nodes report the same state digest at one log index, and returns a violation on timeout. Call it after writes have
+     * stopped.
+     */
+    public final Optional<Violation> awaitMatchingDigests() {
+        long logIndex = poller.commitIndex();
+        return Polling.until(() -> digests.allMatchSince(logIndex, nodes().size()))
+                ? Optional.empty()
+                : Optional.of(new Violation(
+                        "SameDigestAtSameIndex",
+                        "the nodes never reported the same digest at a log index at or after " + logIndex));
+    }
+
+    /** Marks the cluster as closed, and returns true if it was not closed before. */
+    final synchronized boolean markClosed() {
+        boolean first = !closed;
+        closed = true;
+        return first;
+    }
+
+    /** Stops the polling, the nodes and the connections. Idempotent. */
+    @Override
+    public void close() {
+        markClosed();
+        timer.shutdownNow();
+        cluster.close();
+        calls.values().forEach(SingleNodeClient::close);
+    }
+}

@@ -1,0 +1,117 @@
+package io.serviceregistry.bench.robustness.harness;
+
+import io.serviceregistry.bench.cluster.Polling;
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.client.Member;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A test cluster with membership operations. Each membership change is retried until it succeeds, and returns once the cluster is healthy
+ * again. Not thread-safe.
+ */
+public final class ReconfigurableCluster extends MonitoredCluster {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+
+    private final RegistryClient operator;
+
+    public ReconfigurableCluster(RegistryCluster planned) {
+        super(planned, SLOW_POLL);
+        operator = RegistryClient.builder()
+                .name("operator")
+                .addresses(planned.addresses())
+                .callDeadline(CALL_TIMEOUT)
+                .build();
+    }
+
+    /** Starts a new node, adds it as a member, and returns its id. */
+    public String addNode() {
+        String id = cluster().addMember();
+        restart(id);
+        add(id);
+        return id;
+    }
+
+    /** Removes a member permanently, and waits until its process exits on its own. */
+    public void remove(String id) {
+        removeMember(id);
+        if (!Polling.until(() -> !process(id).isAlive())) {
+            throw new IllegalStateException(id + " was removed but did not exit");
+        }
+        awaitHealthy("without " + id);
+    }
+
+    /** Kills a node, wipes its data directory, and adds it again under the same id. */
+    public void replace(String id) {
+        process(id).kill();
+        cluster().wipe(id);
+        restart(id);
+        removeMember(id);
+        add(id);
+    }
+
+    /** Stops a node gracefully and restarts it. */
+    public void stopAndStart(String id) {
+        process(id).stop();
+        restart(id);
+        awaitHealthy("after the restart of " + id);
+    }
+
+    /** Transfers leadership. Returns the error message if that fails, or empty on success. */
+    public Optional<String> transferLeadership() {
+        try {
+            operator.transferLeadership();
+            return Optional.empty();
+        } catch (RegistryException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void add(String id) {
+        retry("add " + id, () -> {
+            if (!process(id).isAlive()) {
+                restart(id); // the node may exit while joining, and expects a supervisor to restart it
+            }
+            operator.addMember(cluster().asMember(id));
+        });
+        List<String> more = new ArrayList<>(nodes());
+        more.add(id);
+        setMonitoredNodes(more);
+        awaitHealthy("with " + id);
+    }
+
+    private void removeMember(String id) {
+        setMonitoredNodes(nodes().stream().filter(node -> !node.equals(id)).toList());
+        retry("remove " + id, () -> {
+            if (operator.listMembers().members().stream().map(Member::nodeId).anyMatch(id::equals)) {
+                operator.removeMember(id);
+            }
+        });
+    }
+
+    private static void retry(String what, Runnable change) {
+        String[] lastError = {""};
+        boolean done = Polling.until(() -> {
+            try {
+                change.run();
+                return true;
+            } catch (RegistryException e) {
+                lastError[0] = String.valueOf(e.getMessage());
+                return false;
+            }
+        });
+        if (!done) {
+            throw new IllegalStateException("could not " + what + ": " + lastError[0]);
+        }
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        operator.close();
+    }
+}

@@ -1,0 +1,311 @@
+package io.serviceregistry.bench.robustness.harness;
+
+import io.serviceregistry.bench.cluster.Polling;
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
+import io.serviceregistry.bench.robustness.checker.HistoryChecker;
+import io.serviceregistry.bench.robustness.checker.ResponseChecker;
+import io.serviceregistry.bench.robustness.history.StoredHistory;
+import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
+import io.serviceregistry.bench.robustness.workload.ConcurrentReaders;
+import io.serviceregistry.bench.robustness.workload.HistoryRecorder;
+import io.serviceregistry.bench.robustness.workload.RandomNodeHttpClient;
+import io.serviceregistry.bench.robustness.workload.RandomOperationClient;
+import io.serviceregistry.bench.robustness.workload.ResumingWatcher;
+import io.serviceregistry.bench.robustness.workload.RotatingServices;
+import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
+import io.serviceregistry.bench.robustness.workload.TokenRevocationWorkload;
+import io.serviceregistry.proto.v1.InstanceFilter;
+import io.serviceregistry.proto.v1.WatchRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The part of the workload that is recorded in the history: {@link RandomOperationClient}s that use all nodes or one node each, {@link ConcurrentReaders} on
+ * every node, and three watches of all services. At the end, the checkers verify the history against the nodes' Raft logs.
+ */
+public final class RecordedWorkload implements AutoCloseable {
+    private static final int CLIENTS = 12;
+    private static final int LIGHT_CLIENTS = 3;
+    private static final int CLIENTS_PER_NODE = 2;
+    private static final int LARGE_WRITERS = 3;
+    private static final Duration THINK = Duration.ofMillis(160);
+    private static final Duration PER_NODE_THINK = Duration.ofMillis(80);
+    private static final Duration READ = Duration.ofMillis(25);
+    private static final Duration LIGHT_READ = Duration.ofMillis(100);
+    private static final long STREAM_MILLIS = 90; // a signal takes tens of milliseconds to arrive
+    private static final long STREAM_STEP_MILLIS = 3;
+    private static final int STREAM_READS = 2;
+    private static final int BASELINE_WRITES = 5;
+    private static final int BASELINE_READS = 20;
+    private static final List<InstanceFilter> FILTERS = List.of(
+            InstanceFilter.INSTANCE_FILTER_ALL,
+            InstanceFilter.INSTANCE_FILTER_ALIVE,
+            InstanceFilter.INSTANCE_FILTER_HEALTHY);
+
+    private final Path directory;
+    private final Path file;
+    private final Duration readInterval;
+    private final HistoryRecorder history;
+    private final Optional<TokenRevocationWorkload> tokens;
+    private final Optional<ConcurrentHttpWriters> httpWriters;
+    private final List<RandomOperationClient> clients = new ArrayList<>();
+    private final List<RandomOperationClient> largeWriters = new ArrayList<>();
+    private final Map<String, ConcurrentReaders> readers = new LinkedHashMap<>();
+    private final List<ResumingWatcher> watchers = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool(BackgroundThreads.named("client"));
+    private final ScheduledExecutorService readTimer =
+            Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("read"));
+    private final ScheduledExecutorService watchTimer =
+            Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("watch"));
+    private boolean largeWritersStarted;
+    private volatile boolean writesLargeEntries;
+    private volatile boolean suspended;
+
+    /**
+     * Creates the workload without starting it.
+     *
+     * @param connect opens a connection to the node with the given id
+     * @param faulty the live set of nodes that are currently affected by a fault
+     */
+    RecordedWorkload(
+            RobustnessPlan plan,
+            RegistryCluster cluster,
+            Function<String, SingleNodeClient> connect,
+            Set<String> faulty,
+            SplittableRandom seeds) {
+        directory = plan.directory().resolve("recording");
+        file = directory.resolve("clients" + CheckHistoryCommand.HISTORY_SUFFIX);
+        readInterval = (plan.isLight() ? LIGHT_READ : READ).dividedBy(plan.pace());
+        history = new HistoryRecorder(file, faulty);
+        List<String> nodes = cluster.ids();
+        List<SingleNodeClient> all = nodes.stream().map(connect).toList();
+        tokens = plan.secure()
+                ? Optional.of(
+                        new TokenRevocationWorkload(all, cluster.operator().token(), history, seeds.split()))
+                : Optional.empty();
+        List<RotatingServices> services = new ArrayList<>(List.of(new RotatingServices("mixed", 3)));
+        for (int i = 0; i < (plan.isLight() ? LIGHT_CLIENTS : CLIENTS); i++) {
+            add(all, services.get(0), THINK, seeds);
+        }
+        for (String node : nodes) {
+            RotatingServices ofNode = new RotatingServices("through-" + node, 1);
+            services.add(ofNode);
+            for (int i = 0; i < (plan.isLight() ? 1 : CLIENTS_PER_NODE); i++) {
+                add(List.of(connect.apply(node)), ofNode, PER_NODE_THINK.dividedBy(plan.pace()), seeds);
+            }
+        }
+        for (String node : nodes) {
+            readers.put(node, new ConcurrentReaders(connect.apply(node), services, history, seeds.split()));
+        }
+        for (InstanceFilter filter : FILTERS) {
+            WatchRequest everything =
+                    WatchRequest.newBuilder().setFilter(filter).build();
+            SplittableRandom random = seeds.split();
+            watchers.add(new ResumingWatcher(
+                    everything,
+                    () -> all.get(random.nextInt(all.size())),
+                    watchTimer,
+                    random,
+                    history.watch(watchers.size() + 1)));
+        }
+        httpWriters = plan.httpWriters()
+                ? Optional.of(new ConcurrentHttpWriters(new RandomNodeHttpClient(cluster, seeds.split())))
+                : Optional.empty();
+        for (int i = 1; i <= LARGE_WRITERS; i++) {
+            largeWriters.add(new RandomOperationClient(
+                    clients.size() + i, all, new RotatingServices("large", 1), READ, history, seeds.split()));
+        }
+    }
+
+    private void add(
+            List<SingleNodeClient> nodes, RotatingServices services, Duration maxThink, SplittableRandom seeds) {
+        clients.add(new RandomOperationClient(clients.size() + 1, nodes, services, maxThink, history, seeds.split()));
+    }
+
+    /** Starts the clients, readers and watches. */
+    void start() {
+        clients.forEach(client -> threads.execute(() -> client.run(() -> !suspended)));
+        tokens.ifPresent(threads::execute);
+        httpWriters.ifPresent(threads::execute);
+        watchers.forEach(ResumingWatcher::open);
+        var unused = readTimer.scheduleAtFixedRate(
+                () -> {
+                    if (!suspended) {
+                        readers.values().forEach(ConcurrentReaders::read);
+                    }
+                },
+                0,
+                readInterval.toNanos(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    /** Suspends or resumes the clients and readers. */
+    public void suspend(boolean suspend) {
+        suspended = suspend;
+    }
+
+    /** Starts or stops additional writes whose log entries span several sectors. */
+    public void writeLargeEntries(boolean write) {
+        writesLargeEntries = write;
+        if (!largeWritersStarted) {
+            largeWritersStarted = true;
+            largeWriters.forEach(writer -> threads.execute(() -> writer.runLargeWrites(() -> writesLargeEntries)));
+        }
+    }
+
+    /**
+     * Waits until the cluster has acknowledged {@code count} more writes, one of them sent after this call.
+     *
+     * @throws IllegalStateException if it does not do so in time
+     */
+    public void awaitWrites(int count) {
+        long startNanos = history.nanos();
+        long goal = writes() + count;
+        if (!Polling.until(() -> writes() >= goal && history.lastWriteCallNanos() > startNanos)) {
+            throw new IllegalStateException("the cluster has a majority, but does not acknowledge writes");
+        }
+    }
+
+    private long writes() {
+        return readers.keySet().stream().mapToLong(history::writesThrough).sum();
+    }
+
+    /** Returns the directory of the recording. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Returns the recorder, which also tracks the progress of the clients. */
+    public HistoryRecorder history() {
+        return history;
+    }
+
+    /** Sends a burst of reads with a long deadline to a node. */
+    public void burst(String node, int reads) {
+        readTimer.execute(() -> readersOf(node).burst(reads));
+    }
+
+    /** Sends a dense stream of reads to a node for 90 ms, so that some are in progress when a fault hits. */
+    public void streamReads(String node) {
+        for (long at = 0; at < STREAM_MILLIS; at += STREAM_STEP_MILLIS) {
+            var unused = readTimer.schedule(() -> readersOf(node).burst(STREAM_READS), at, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private ConcurrentReaders readersOf(String node) {
+        ConcurrentReaders ofNode = readers.get(node);
+        if (ofNode == null) {
+            throw new IllegalArgumentException("node: " + node + " (expected: one of " + readers.keySet() + ')');
+        }
+        return ofNode;
+    }
+
+    /** Waits until every node has served a few more writes and reads. Returns false on timeout. */
+    public boolean awaitProgress() {
+        Map<String, Long> writes = new LinkedHashMap<>();
+        Map<String, Long> reads = new LinkedHashMap<>();
+        for (String node : readers.keySet()) {
+            writes.put(node, history.writesThrough(node) + BASELINE_WRITES);
+            reads.put(node, history.readsThrough(node) + BASELINE_READS);
+        }
+        return Polling.until(() -> readers.keySet().stream()
+                .allMatch(node -> history.writesThrough(node) >= writes.getOrDefault(node, 0L)
+                        && history.readsThrough(node) >= reads.getOrDefault(node, 0L)));
+    }
+
+    /** Stops the clients and readers, and waits for their in-flight requests. The watches keep running. */
+    void finish() {
+        stopClients();
+        if (!Polling.until(
+                () -> threads.isTerminated() && readers.values().stream().allMatch(ConcurrentReaders::isIdle))) {
+            throw new IllegalStateException("a client did not stop");
+        }
+    }
+
+    private void stopClients() {
+        clients.forEach(RandomOperationClient::stop);
+        largeWriters.forEach(RandomOperationClient::stop);
+        tokens.ifPresent(TokenRevocationWorkload::stop);
+        httpWriters.ifPresent(ConcurrentHttpWriters::stop);
+        threads.shutdown();
+        readTimer.shutdown();
+    }
+
+    /** Reads the final state of every node into the history, so that the checkers verify it. */
+    void readEverything() {
+        readers.values().forEach(ConcurrentReaders::readEverything);
+    }
+
+    /** Returns the real-time order violations in the history so far, which can be checked while the nodes are running. */
+    List<Violation> realTimeViolations() {
+        try {
+            history.flush();
+            return ResponseChecker.realTimeViolations(StoredHistory.read(file).operations());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stops the workload and the nodes, exports the Raft logs, runs the checkers, and returns the report with their results added. */
+    RobustnessReport stopAndCheck(RegistryCluster nodes, RobustnessReport report) {
+        finish();
+        close();
+        nodes.close();
+        List<Violation> violations = new ArrayList<>(report.violations());
+        Map<String, String> counts = new LinkedHashMap<>(report.counts());
+        try {
+            for (String node : nodes.ids()) {
+                int exitCode = nodes.exportLog(node, directory.resolve(node + CheckHistoryCommand.LOG_SUFFIX));
+                if (exitCode != 0) {
+                    violations.add(new Violation(
+                            "AckedMeansDurable", "the log of " + node + " cannot be exported: exit code " + exitCode));
+                    return new RobustnessReport(violations, report.skipped(), counts);
+                }
+            }
+            HistoryChecker.Result result = CheckHistoryCommand.check(directory);
+            counts.putAll(result.counts());
+            violations.addAll(result.violations());
+            // An undecided check is not a violation, but is listed as skipped so that it does not count as passed.
+            List<String> skipped = new ArrayList<>(report.skipped());
+            httpWriters.ifPresent(writers -> {
+                violations.addAll(writers.violations());
+                writers.report(counts, skipped);
+            });
+            result.undecided().forEach(what -> skipped.add("UNDECIDED " + what));
+            return new RobustnessReport(violations, skipped, counts);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stops sending requests and closes the history file. Idempotent. */
+    @Override
+    public void close() {
+        stopClients();
+        watchers.forEach(ResumingWatcher::stop);
+        readTimer.shutdownNow();
+        watchTimer.shutdownNow();
+        try {
+            history.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.serviceregistry.bench.robustness.history;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.serviceregistry.bench.history.proto.Operation;
+import io.serviceregistry.bench.history.proto.Outcome;
+import io.serviceregistry.proto.v1.Consistency;
+import io.serviceregistry.proto.v1.DeregisterRequest;
+import io.serviceregistry.proto.v1.DeregisterResponse;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DiscoverResponse;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
+import io.serviceregistry.proto.v1.GetInstanceResponse;
+import io.serviceregistry.proto.v1.ListServicesRequest;
+import io.serviceregistry.proto.v1.ListServicesResponse;
+import io.serviceregistry.proto.v1.ReadOptions;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegisterResponse;
+import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.RenewResponse;
+import io.serviceregistry.proto.v1.UpdateRequest;
+import io.serviceregistry.proto.v1.UpdateResponse;
+
+/**
+ * One operation of a recorded history. Immutable. The request and response are parsed on demand, because a history has many operations and
+ * their encoded form needs a fifth of the memory.
+ *
+ * @param record the operation as stored in the history file
+ */
+public record HistoryOp(Operation record, Kind kind) {
+    /** The return time of an indeterminate operation. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    public enum Kind {
+        REGISTER(RegisterRequest.parser(), RegisterResponse.parser()),
+        RENEW(RenewRequest.parser(), RenewResponse.parser()),
+        UPDATE(UpdateRequest.parser(), UpdateResponse.parser()),
+        DEREGISTER(DeregisterRequest.parser(), DeregisterResponse.parser()),
+        GET(GetInstanceRequest.parser(), GetInstanceResponse.parser()),
+        DISCOVER(DiscoverRequest.parser(), DiscoverResponse.parser()),
+        LIST(ListServicesRequest.parser(), ListServicesResponse.parser());
+
+        private final Parser<? extends Message> requests;
+        private final Parser<? extends Message> responses;
+
+        Kind(Parser<? extends Message> requests, Parser<? extends Message> responses) {
+            this.requests = requests;
+            this.responses = responses;
+        }
+
+        /** Returns true for registrations, renewals, updates and deregistrations. */
+        public boolean isWrite() {
+            return this == REGISTER || this == RENEW || this == UPDATE || this == DEREGISTER;
+        }
+    }
+
+    /** Wraps a history record, after verifying that its request and response can be parsed. */
+    public static HistoryOp of(Operation record) throws InvalidProtocolBufferException {
+        if (record.getRequestCase() == Operation.RequestCase.REQUEST_NOT_SET) {
+            throw new InvalidProtocolBufferException("an operation without a request");
+        }
+        HistoryOp op =
+                new HistoryOp(record, Kind.valueOf(record.getRequestCase().name()));
+        op.kind.requests.parseFrom(op.requestBytes());
+        op.kind.responses.parseFrom(record.getResponse());
+        return op;
+    }
+
+    private ByteString requestBytes() {
+        return (ByteString) record.getField(Operation.getDescriptor()
+                .findFieldByNumber(record.getRequestCase().getNumber()));
+    }
+
+    /** Returns the parsed request message. */
+    public Message request() {
+        return read(kind.requests, requestBytes());
+    }
+
+    /** Returns the parsed response message, or the default instance of its type if the operation did not succeed. */
+    public Message response() {
+        return read(kind.responses, record.getResponse());
+    }
+
+    private static Message read(Parser<? extends Message> parser, ByteString bytes) {
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("failed to parse an operation that was already validated", e);
+        }
+    }
+
+    public RegisterRequest register() {
+        return (RegisterRequest) request();
+    }
+
+    public RenewRequest renew() {
+        return (RenewRequest) request();
+    }
+
+    public UpdateRequest update() {
+        return (UpdateRequest) request();
+    }
+
+    public DeregisterRequest deregister() {
+        return (DeregisterRequest) request();
+    }
+
+    public GetInstanceRequest get() {
+        return (GetInstanceRequest) request();
+    }
+
+    public DiscoverRequest discover() {
+        return (DiscoverRequest) request();
+    }
+
+    public ListServicesRequest list() {
+        return (ListServicesRequest) request();
+    }
+
+    /** Returns the consistency options of a read, or the default options for a write. */
+    public ReadOptions read() {
+        return switch (kind) {
+            case GET -> get().getRead();
+            case DISCOVER -> discover().getRead();
+            case LIST -> list().getRead();
+            default -> ReadOptions.getDefaultInstance();
+        };
+    }
+
+    /** Returns true if the operation must be linearizable: a write, or a read that did not request weaker consistency. */
+    public boolean isLinearizable() {
+        Consistency requested = read().getConsistency();
+        return requested == Consistency.CONSISTENCY_UNSPECIFIED || requested == Consistency.CONSISTENCY_LINEARIZABLE;
+    }
+
+    /** Returns true if the operation has a definite result: it succeeded, or the state machine rejected it. */
+    public boolean isOk() {
+        return record.getOutcome() == Outcome.OUTCOME_OK;
+    }
+
+    /** Returns true if the operation completed without an error. */
+    public boolean isSuccess() {
+        return isOk() && record.getReason().isEmpty();
+    }
+
+    /** Returns true if every attempt failed with an error that guarantees that the operation was not applied. */
+    public boolean isNotApplied() {
+        return record.getOutcome() == Outcome.OUTCOME_NOT_APPLIED;
+    }
+
+    /** Returns true if the outcome is unknown: the operation may have taken effect, or may still do so. */
+    public boolean isIndeterminate() {
+        return record.getOutcome() == Outcome.OUTCOME_INDETERMINATE;
+    }
+
+    /** Returns the time at which the first attempt was sent. */
+    public long callNanos() {
+        return record.getCallNanos();
+    }
+
+    /** Returns the time at which the outcome became known, or {@link #NEVER} if the operation is indeterminate. */
+    public long returnNanos() {
+        return isIndeterminate() ? NEVER : record.getReturnNanos();
+    }
+
+    /** Returns a one-line description of the operation for violation messages. */
+    public String describe() {
+        String result = record.getReason().isEmpty()
+                ? record.getOutcome().name().substring("OUTCOME_".length())
+                : record.getReason();
+        return "%s of client %d through %s, called at %.3f s, %s%s: %s"
+                .formatted(
+                        kind,
+                        record.getClient(),
+                        record.getNode(),
+                        callNanos() / 1e9,
+                        result,
+                        isOk()
+                                ? " at %.3f s, revision %d, log index %d.%d"
+                                        .formatted(
+                                                record.getReturnNanos() / 1e9,
+                                                record.getRevision(),
+                                                record.getLogIndex(),
+                                                record.getCommandIndex())
+                                : "",
+                        request().toString().replaceAll("\\s+", " ").trim());
+    }
+}

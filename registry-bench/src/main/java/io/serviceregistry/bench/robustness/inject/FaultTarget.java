@@ -1,0 +1,56 @@
+package io.serviceregistry.bench.robustness.inject;
+
+import io.serviceregistry.testkit.ServerProcess;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The cluster into which faults are injected. Not thread-safe. */
+public interface FaultTarget {
+    /** Returns the ids of all nodes, including the faulty ones. */
+    List<String> nodes();
+
+    /** Returns the most recently observed leader, or empty if no leader is known. */
+    Optional<String> leader();
+
+    /** Marks a node as the target of a fault, which weakens the guarantees checked for requests sent to it. */
+    void markFaulty(String node);
+
+    /** Allows a node to exit without causing a violation, until it is restarted. */
+    void expectExit(String node);
+
+    ServerProcess process(String node);
+
+    /** Kills the nodes simultaneously. */
+    default void kill(List<String> nodes) {
+        nodes.forEach(this::markFaulty);
+        nodes.forEach(this::expectExit);
+        ServerProcess.killAll(nodes.stream().map(this::process).toList());
+    }
+
+    /** Restarts a node that has exited. */
+    void restart(String node);
+
+    /** Returns the data directory of a node. */
+    Path dataDirectory(String node);
+
+    /** Makes the cluster write a few megabytes to its Raft log. */
+    void growLog();
+
+    /** Returns the network between the nodes. Only available if the scenario has set up network namespaces. */
+    NetworkNamespaces network();
+
+    /** Returns the addresses on which a node listens for clients and peers. */
+    List<InetSocketAddress> listenAddresses(String node);
+
+    /** Returns the wall clocks of the nodes. Only available if the scenario has set up libfaketime. */
+    FakeWallClocks clocks();
+
+    /** Returns the disks of the nodes. Only available if the scenario has set up disks for power cuts. */
+    PowerLossDisks disks();
+
+    /** Blocks the calling thread for the given time. */
+    void sleep(Duration time);
+}

@@ -1,0 +1,185 @@
+package io.serviceregistry.bench.robustness.inject;
+
+import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Network faults between nodes. Clients can still reach every node during these faults. */
+public final class NetworkFaults {
+    private static final long MIN_MILLIS = 1_000;
+    private static final long MAX_MILLIS = 8_000;
+    private static final int FLAPS = 4;
+    private static final Duration RESET = Duration.ofMillis(300);
+
+    /** Partitions the leader from all other nodes. */
+    public static final FaultType LEADER_ISOLATED = kind(
+            "leader isolation",
+            VictimScope.LEADER,
+            (target, victims, random) -> partition(target, victims, true, true));
+
+    /** All network faults except {@link #SLOW_LINKS}, which has additional requirements on the machine. */
+    public static final List<FaultType> ALL = List.of(
+            LEADER_ISOLATED,
+            kind(
+                    "partition",
+                    VictimScope.MINORITY,
+                    (target, victims, random) -> partition(target, victims, true, true)),
+            kind("bridge", VictimScope.ALL, NetworkFaults::bridge),
+            kind("ring", VictimScope.ALL, NetworkFaults::ring),
+            // Asymmetric partition: a node can send to its peers, but receives nothing from them.
+            kind(
+                    "inbound partition",
+                    VictimScope.ONE,
+                    (target, victims, random) -> partition(target, victims, true, false)),
+            // Asymmetric partition: a node receives from its peers, but cannot send to them.
+            kind(
+                    "outbound partition",
+                    VictimScope.ONE,
+                    (target, victims, random) -> partition(target, victims, false, true)),
+            kind("packet loss", VictimScope.ONE, (target, victims, random) -> {
+                int percent = random.nextInt(5, 31);
+                fromOthers(target, victims, (other, node) -> target.network().dropPackets(other, node, percent));
+            }),
+            // Every packet from a peer to the node resets its TCP connection.
+            kind(
+                    "connection resets",
+                    VictimScope.ONE,
+                    (target, victims, random) -> fromOthers(target, victims, target.network()::reset)),
+            // Limits a node's outgoing bandwidth, so that its packets are queued for up to 0.4 s.
+            FaultType.of("limited bandwidth", VictimScope.ONE, (target, victims, random) -> {
+                        target.markFaulty(victims.get(0));
+                        target.network().limitBandwidth(victims.get(0), random.nextInt(500, 2_000));
+                        return InjectedFault.of(
+                                time(random), () -> target.network().restoreBandwidth(victims.get(0)));
+                    })
+                    .asNetworkFault(),
+            FaultType.of("flapping link", VictimScope.ONE, NetworkFaults::flap).asNetworkFault());
+
+    /**
+     * Delays all traffic between one node and its peers by 10 to 200 ms in each direction, plus up to 50% jitter, like an intercontinental
+     * link. Existing connections are reset when the fault starts and ends.
+     */
+    public static final FaultType SLOW_LINKS =
+            FaultType.of("slow links", VictimScope.ONE, NetworkFaults::slow).asNetworkFault();
+
+    private NetworkFaults() {}
+
+    private interface Disruption {
+        void disrupt(FaultTarget target, List<String> victims, RandomGenerator random);
+    }
+
+    private interface LinkFault {
+        void breakLink(String from, String to);
+    }
+
+    /** Returns a network fault that lasts 1 to 8 s, and is healed by clearing the firewall rules of all nodes. */
+    private static FaultType kind(String text, VictimScope reach, Disruption harm) {
+        return FaultType.of(text, reach, (target, victims, random) -> {
+                    harm.disrupt(target, victims, random);
+                    return InjectedFault.of(time(random), () -> target.nodes().forEach(target.network()::heal));
+                })
+                .asNetworkFault();
+    }
+
+    private static Duration time(RandomGenerator random) {
+        return FaultType.randomDuration(MIN_MILLIS, MAX_MILLIS, random);
+    }
+
+    /** Drops the traffic from the other nodes to these nodes ({@code in}), in the opposite direction ({@code out}), or both. */
+    private static void partition(FaultTarget target, List<String> nodes, boolean in, boolean out) {
+        fromOthers(target, nodes, (other, node) -> {
+            if (in) {
+                target.network().block(other, node);
+            }
+            if (out) {
+                target.network().block(node, other);
+            }
+        });
+    }
+
+    private static void fromOthers(FaultTarget target, List<String> nodes, LinkFault link) {
+        for (String node : nodes) {
+            target.markFaulty(node);
+            target.nodes().stream()
+                    .filter(other -> !nodes.contains(other))
+                    .forEach(other -> link.breakLink(other, node));
+        }
+    }
+
+    private static void cut(FaultTarget target, String from, String to) {
+        target.markFaulty(from);
+        target.markFaulty(to);
+        target.network().block(from, to);
+    }
+
+    /** Splits the cluster into two halves, with one bridge node that can still reach both. */
+    private static void bridge(FaultTarget target, List<String> victims, RandomGenerator random) {
+        int half = victims.size() / 2;
+        List<String> shuffled = SeededShuffle.shuffled(victims, random);
+        for (String one : shuffled.subList(0, half)) {
+            for (String other : shuffled.subList(half, 2 * half)) {
+                cut(target, one, other);
+                cut(target, other, one);
+            }
+        }
+    }
+
+    /**
+     * Connects each of five nodes only to its two neighbours, which forms a ring of overlapping majorities. With three nodes, cuts one
+     * link.
+     */
+    private static void ring(FaultTarget target, List<String> victims, RandomGenerator random) {
+        List<String> ring = SeededShuffle.shuffled(victims, random);
+        int size = ring.size();
+        for (int i = 0; i < size; i++) {
+            for (int j = 0; j < size; j++) {
+                int steps = Math.floorMod(i - j, size);
+                boolean neighbours = steps == 1 || steps == size - 1;
+                boolean theOneLinkOfThree = size == 3 && i + j == 1;
+                if (i != j && (!neighbours || theOneLinkOfThree)) {
+                    cut(target, ring.get(i), ring.get(j));
+                }
+            }
+        }
+    }
+
+    /** Repeatedly partitions and reconnects a node, switching every 0.2 to 1 s. */
+    private static InjectedFault flap(FaultTarget target, List<String> victims, RandomGenerator random) {
+        for (int i = 0; i < FLAPS; i++) {
+            partition(target, victims, true, true);
+            target.sleep(FaultType.randomDuration(200, 1_000, random));
+            target.nodes().forEach(target.network()::heal);
+            target.sleep(FaultType.randomDuration(200, 1_000, random));
+        }
+        return InjectedFault.of(Duration.ZERO, () -> {});
+    }
+
+    private static InjectedFault slow(FaultTarget target, List<String> victims, RandomGenerator random) {
+        String node = victims.get(0);
+        List<String> others = new ArrayList<>(target.nodes());
+        others.remove(node);
+        NetworkNamespaces network = target.network();
+        DelayProxy relay = new DelayProxy(FaultType.randomDuration(10, 200, random), random.nextLong());
+        target.markFaulty(node);
+        for (String each : target.nodes()) {
+            for (InetSocketAddress address : target.listenAddresses(each)) {
+                relay.listen(new InetSocketAddress(network.clientHost(), address.getPort()), address);
+            }
+        }
+        for (String other : others) {
+            network.redirect(node, other);
+            network.redirect(other, node);
+            network.reset(node, other);
+            network.reset(other, node);
+        }
+        target.sleep(RESET);
+        target.nodes().forEach(network::heal);
+        return InjectedFault.of(FaultType.randomDuration(2_000, MAX_MILLIS, random), () -> {
+            target.nodes().forEach(network::clearRedirects);
+            relay.close();
+        });
+    }
+}

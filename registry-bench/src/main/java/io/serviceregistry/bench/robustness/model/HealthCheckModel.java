@@ -1,0 +1,132 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.proto.log.v1.Check;
+import io.serviceregistry.proto.log.v1.CheckStatus;
+import io.serviceregistry.proto.log.v1.Endpoint;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.InstanceSpec;
+import io.serviceregistry.proto.log.v1.Probe;
+import io.serviceregistry.proto.log.v1.ReportCheck;
+import java.util.List;
+import java.util.Optional;
+
+/** Models health checks from feature level 5 on: how they are stored, and when a critical check removes its instance. */
+final class HealthCheckModel {
+    static final int LEVEL = 5;
+    static final String HIDDEN = "(hidden)";
+
+    private static final long TIME_TO_REPORT_MILLIS = 60_000;
+
+    private final ModelState state;
+
+    HealthCheckModel(ModelState state) {
+        this.state = state;
+    }
+
+    /** Returns the feature level that a registration or update with these health checks requires. */
+    static int levelOf(List<Check> checks, boolean hasOrigin) {
+        return hasOrigin
+                        || checks.stream()
+                                .anyMatch(check -> check.hasProbe()
+                                        || check.getRemoveAfterMillis() != 0
+                                        || check.getSinceMillis() != 0)
+                ? LEVEL
+                : ModelState.FIRST_LEVEL;
+    }
+
+    /** Merges the health checks of a request with the stored ones, and returns the spec to store, or empty if a probe is rejected. */
+    Optional<InstanceSpec> merge(InstanceSpec previous, InstanceSpec requested, boolean byUpdate) {
+        if (state.level < LEVEL) {
+            return Optional.of(requested);
+        }
+        InstanceSpec.Builder merge = requested.toBuilder().clearChecks();
+        for (Check check : requested.getChecksList()) {
+            Check known = find(previous, check.getName()).orElse(Check.getDefaultInstance());
+            Probe probe = check.getProbe();
+            if (!check.hasProbe()) {
+                merge.addChecks(byUpdate && known.hasProbe() ? known : withSince(check, known));
+            } else if (has(known, probe) && address(previous, probe).equals(address(requested, probe))) {
+                merge.addChecks(known.toBuilder().setRemoveAfterMillis(check.getRemoveAfterMillis()));
+            } else if (address(requested, probe).isEmpty()
+                    || probe.getHeadersList().stream()
+                            .anyMatch(header -> header.getValue().equals(HIDDEN))) {
+                return Optional.empty();
+            } else {
+                merge.addChecks(check.toBuilder().setSinceMillis(state.nowMillis));
+            }
+        }
+        return Optional.of(merge.build());
+    }
+
+    /** Returns the instance spec after a health check result is reported, or empty if the instance has no matching check. */
+    Optional<InstanceSpec> reported(InstanceSpec spec, ReportCheck report) {
+        return find(spec, report.getName())
+                .filter(check -> !report.hasProbe() || has(check, report.getProbe()))
+                .map(check -> {
+                    long sinceMillis =
+                            check.getStatus() == report.getStatus() ? check.getSinceMillis() : state.nowMillis;
+                    Check.Builder next = check.toBuilder()
+                            .setStatus(report.getStatus())
+                            .setOutput(report.getOutput())
+                            .setSinceMillis(sinceMillis);
+                    return spec.toBuilder()
+                            .setChecks(spec.getChecksList().indexOf(check), next)
+                            .build();
+                });
+    }
+
+    /**
+     * Returns true if the instance is due for removal: a health check has been critical for its removal delay, and has had time to recover.
+     */
+    boolean isDue(InstanceRecord instance) {
+        return instance.getSpec().getChecksList().stream()
+                .filter(HealthCheckModel::canRemove)
+                .anyMatch(check -> {
+                    long criticalMillis =
+                            state.nowMillis - Math.max(check.getSinceMillis(), instance.getRegisteredAtMillis());
+                    return criticalMillis >= check.getRemoveAfterMillis()
+                            && Math.min(criticalMillis, state.nowMillis - state.graceUntilMillis)
+                                    >= recoveryMillis(check);
+                });
+    }
+
+    private static long recoveryMillis(Check check) {
+        Probe probe = check.getProbe();
+        return check.hasProbe()
+                ? probe.getIntervalMillis()
+                        + probe.getSuccesses() * (probe.getIntervalMillis() + probe.getTimeoutMillis())
+                : Math.min(check.getRemoveAfterMillis(), TIME_TO_REPORT_MILLIS);
+    }
+
+    private Check withSince(Check check, Check known) {
+        boolean unchanged =
+                check.getStatus() == known.getStatus() && (known.getSinceMillis() != 0 || !canRemove(check));
+        return check.toBuilder()
+                .setSinceMillis(unchanged ? known.getSinceMillis() : state.nowMillis)
+                .build();
+    }
+
+    private static boolean canRemove(Check check) {
+        return check.getStatus() == CheckStatus.CHECK_STATUS_CRITICAL && check.getRemoveAfterMillis() != 0;
+    }
+
+    private static Optional<Check> find(InstanceSpec spec, String name) {
+        return spec.getChecksList().stream()
+                .filter(check -> check.getName().equals(name))
+                .findFirst();
+    }
+
+    private static boolean has(Check check, Probe probe) {
+        Probe.Builder shown = check.getProbe().toBuilder();
+        shown.getHeadersBuilderList().forEach(header -> header.setValue(HIDDEN));
+        return probe.equals(check.getProbe()) || probe.equals(shown.build());
+    }
+
+    private static Optional<String> address(InstanceSpec spec, Probe probe) {
+        return spec.getEndpointsList().stream()
+                .filter(endpoint ->
+                        probe.getEndpoint().isEmpty() || probe.getEndpoint().equals(endpoint.getName()))
+                .map(Endpoint::getUri)
+                .findFirst();
+    }
+}

@@ -1,0 +1,214 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.LeaseRecord;
+import io.serviceregistry.proto.log.v1.MetadataEntry;
+import io.serviceregistry.proto.v1.ChangeReason;
+import io.serviceregistry.proto.v1.Check;
+import io.serviceregistry.proto.v1.CheckStatus;
+import io.serviceregistry.proto.v1.EffectiveStatus;
+import io.serviceregistry.proto.v1.Endpoint;
+import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.proto.v1.InstanceSpec;
+import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.Override;
+import io.serviceregistry.proto.v1.Probe;
+import io.serviceregistry.proto.v1.ReportedStatus;
+import io.serviceregistry.proto.v1.ServiceKey;
+import io.serviceregistry.proto.v1.ZoneKey;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Models how reads present instances in the public API, including their effective status, as specified in docs/internals/model.md. */
+final class ReadModel {
+    private final ModelState state;
+    private final SelfPreservationModel preservation;
+
+    ReadModel(ModelState state, SelfPreservationModel preservation) {
+        this.state = state;
+        this.preservation = preservation;
+    }
+
+    /** Returns the public view of an instance, without the lease fields that every renewal changes. */
+    Instance withoutLease(InstanceRecord instance) {
+        Optional<ModelOverride> candidate = effectiveOverride(instance);
+        boolean lapsed = instance.hasLapsedAtMillis();
+        EffectiveStatus statusIfAlive = statusIfAlive(instance, candidate);
+        boolean held = isHeld(instance);
+        EffectiveStatus status = lapsed ? EffectiveStatus.EFFECTIVE_STATUS_LAPSED : statusIfAlive;
+        Instance.Builder builder = Instance.newBuilder()
+                .setSpec(spec(instance.getSpec()))
+                .setLeaseId(instance.getLeaseId())
+                .setStatus(status)
+                .setHeld(held)
+                .setHealthy(isHealthy(held ? statusIfAlive : status))
+                .setRegisteredRevision(instance.getRegisteredRevision())
+                .setModifiedRevision(instance.getModifiedRevision())
+                .setRegisteredAtMillis(instance.getRegisteredAtMillis())
+                .setModifiedAtMillis(instance.getModifiedAtMillis())
+                .setReason(ChangeReason.forNumber(instance.getReason()))
+                .setLapses(instance.getLapses());
+        candidate.ifPresent(effectiveOverride -> builder.setOverride(override(effectiveOverride)));
+        return builder.build();
+    }
+
+    /** Returns the public view of an instance, including its renewal count and remaining lease time. */
+    Instance withLease(InstanceRecord instance) {
+        Instance.Builder builder = withoutLease(instance).toBuilder();
+        LeaseRecord lease = state.leases.get(instance.getLeaseId());
+        if (lease != null) {
+            builder.setRenewals(lease.getRenewals());
+            if (lease.hasDeadlineMillis() && !instance.hasLapsedAtMillis()) {
+                builder.setLeaseRemainingMillis(
+                        Math.max(0, LeaseExpiryRule.expiresAt(lease, state.graceUntilMillis) - state.nowMillis));
+            }
+        }
+        return builder.build();
+    }
+
+    boolean isHeld(InstanceRecord instance) {
+        return instance.hasLapsedAtMillis()
+                && preservation.preserves(
+                        instance.getLeaseId(),
+                        InstanceName.of(instance.getSpec().getKey()).service());
+    }
+
+    static boolean isHealthy(EffectiveStatus status) {
+        return status == EffectiveStatus.EFFECTIVE_STATUS_UP || status == EffectiveStatus.EFFECTIVE_STATUS_WARN;
+    }
+
+    Optional<ModelOverride> effectiveOverride(InstanceRecord instance) {
+        return state.overrides.values().stream()
+                .filter(candidate -> candidate
+                        .scope()
+                        .covers(instance.getSpec().getKey(), instance.getSpec().getZone()))
+                .max(Comparator.comparing((ModelOverride candidate) -> ofStatus(candidate.status()))
+                        .thenComparing(candidate -> candidate.scope().kind(), Comparator.reverseOrder()));
+    }
+
+    private static EffectiveStatus statusIfAlive(InstanceRecord instance, Optional<ModelOverride> candidate) {
+        EffectiveStatus own = ownStatus(instance.getSpec());
+        EffectiveStatus wanted = candidate
+                .map(effectiveOverride -> ofStatus(effectiveOverride.status()))
+                .orElse(own);
+        return wanted.compareTo(own) > 0 ? wanted : own;
+    }
+
+    private static EffectiveStatus ownStatus(io.serviceregistry.proto.log.v1.InstanceSpec spec) {
+        boolean critical = has(spec, io.serviceregistry.proto.log.v1.CheckStatus.CHECK_STATUS_CRITICAL);
+        if (critical) {
+            return EffectiveStatus.EFFECTIVE_STATUS_DOWN;
+        }
+        EffectiveStatus reported = ofStatus(spec.getStatus());
+        return reported == EffectiveStatus.EFFECTIVE_STATUS_UP
+                        && has(spec, io.serviceregistry.proto.log.v1.CheckStatus.CHECK_STATUS_WARNING)
+                ? EffectiveStatus.EFFECTIVE_STATUS_WARN
+                : reported;
+    }
+
+    private static boolean has(
+            io.serviceregistry.proto.log.v1.InstanceSpec spec, io.serviceregistry.proto.log.v1.CheckStatus status) {
+        return spec.getChecksList().stream().anyMatch(check -> check.getStatus() == status);
+    }
+
+    /** Maps a logged status to the public enum, whose constants are declared from best to worst. */
+    private static EffectiveStatus ofStatus(io.serviceregistry.proto.log.v1.Status status) {
+        return switch (status) {
+            case STATUS_STARTING -> EffectiveStatus.EFFECTIVE_STATUS_STARTING;
+            case STATUS_UP -> EffectiveStatus.EFFECTIVE_STATUS_UP;
+            case STATUS_DOWN -> EffectiveStatus.EFFECTIVE_STATUS_DOWN;
+            case STATUS_OUT_OF_SERVICE -> EffectiveStatus.EFFECTIVE_STATUS_OUT_OF_SERVICE;
+            case STATUS_DRAINING -> EffectiveStatus.EFFECTIVE_STATUS_DRAINING;
+            case STATUS_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalArgumentException("status: " + status + " (expected: one that is known)");
+        };
+    }
+
+    private static InstanceSpec spec(io.serviceregistry.proto.log.v1.InstanceSpec spec) {
+        InstanceSpec.Builder builder = InstanceSpec.newBuilder()
+                .setKey(key(spec.getKey()))
+                .addAllTags(spec.getTagsList())
+                .setZone(spec.getZone())
+                .setWeight(spec.getWeight())
+                .setStatus(ReportedStatus.forNumber(spec.getStatusValue()))
+                .setLease(policy(spec));
+        for (MetadataEntry entry : spec.getMetadataList()) {
+            builder.putMetadata(entry.getKey(), entry.getValue());
+        }
+        spec.getEndpointsList()
+                .forEach(endpoint -> builder.addEndpoints(
+                        Endpoint.newBuilder().setName(endpoint.getName()).setUri(endpoint.getUri())));
+        spec.getChecksList().forEach(check -> builder.addChecks(check(check)));
+        return builder.build();
+    }
+
+    private static Check check(io.serviceregistry.proto.log.v1.Check check) {
+        Check.Builder builder = Check.newBuilder()
+                .setName(check.getName())
+                .setStatus(CheckStatus.forNumber(check.getStatusValue()))
+                .setOutput(check.getOutput())
+                .setRemoveAfterMillis(check.getRemoveAfterMillis())
+                .setSinceMillis(check.getSinceMillis());
+        if (check.hasProbe()) {
+            builder.setProbe(probe(check.getProbe()));
+        }
+        return builder.build();
+    }
+
+    private static Probe probe(io.serviceregistry.proto.log.v1.Probe probe) {
+        Probe.Builder builder = Probe.newBuilder()
+                .setKindValue(probe.getKindValue())
+                .setEndpoint(probe.getEndpoint())
+                .setPath(probe.getPath())
+                .setMethod(probe.getMethod())
+                .setBodyContains(probe.getBodyContains())
+                .setSkipVerify(probe.getSkipVerify())
+                .setIntervalMillis(probe.getIntervalMillis())
+                .setTimeoutMillis(probe.getTimeoutMillis())
+                .setSuccesses(probe.getSuccesses())
+                .setFailures(probe.getFailures())
+                .addAllStatuses(probe.getStatusesList());
+        probe.getHeadersList().forEach(header -> builder.putHeaders(header.getKey(), HealthCheckModel.HIDDEN));
+        return builder.build();
+    }
+
+    private static LeasePolicy.Builder policy(io.serviceregistry.proto.log.v1.InstanceSpec spec) {
+        LeasePolicy.Builder policy = LeasePolicy.newBuilder();
+        if (spec.getTtlMillis() == 0) {
+            policy.setNoTtl(true);
+        } else {
+            policy.setTtlMillis(spec.getTtlMillis());
+        }
+        return spec.hasRemoveAfterMillis()
+                ? policy.setRemoveAfterMillis(spec.getRemoveAfterMillis())
+                : policy.setNeverRemove(true);
+    }
+
+    private static InstanceKey key(io.serviceregistry.proto.log.v1.InstanceKey key) {
+        return InstanceName.of(key).toKey();
+    }
+
+    private static Override override(ModelOverride candidate) {
+        Override.Builder builder = Override.newBuilder()
+                .setStatus(ofStatus(candidate.status()))
+                .setReason(candidate.reason())
+                .setOwner(candidate.owner())
+                .setExpiresAtMillis(candidate.expiresAtMillis());
+        ModelOverrideScope scope = candidate.scope();
+        switch (scope.kind()) {
+            case INSTANCE ->
+                builder.setInstance(InstanceKey.newBuilder()
+                        .setNamespace(scope.namespace())
+                        .setService(scope.name())
+                        .setInstanceId(scope.id()));
+            case SERVICE ->
+                builder.setService(
+                        ServiceKey.newBuilder().setNamespace(scope.namespace()).setService(scope.name()));
+            case ZONE ->
+                builder.setZone(
+                        ZoneKey.newBuilder().setNamespace(scope.namespace()).setZone(scope.name()));
+        }
+        return builder.build();
+    }
+}

@@ -1,0 +1,307 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.bench.robustness.model.CommandEffect.ResponseInfo;
+import io.serviceregistry.proto.log.v1.Entry;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.LeaseRecord;
+import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.log.v1.RequestRecord;
+import io.serviceregistry.proto.log.v1.SnapshotRecord;
+import io.serviceregistry.proto.v1.EffectiveStatus;
+import io.serviceregistry.proto.v1.ErrorReason;
+import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.InstanceFilter;
+import io.serviceregistry.proto.v1.ServiceSummary;
+import io.serviceregistry.proto.v1.StatusCount;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The reference model of the registry's state machine, as specified in docs/internals/model.md. Applies log entries, returns their effects, and can
+ * be queried between entries.
+ */
+public final class RegistryModel {
+    private static final long MAX_TIME_STEP_MILLIS = 1_000;
+    private static final int WIDE_OVERRIDES_LEVEL = 2;
+    private static final int ACCESS_CONTROL_LEVEL = 4;
+    private static final int CONDITIONAL_REGISTRATION_LEVEL = 6;
+    private static final int BOOTSTRAP_ID_LEVEL = 6;
+
+    private final ModelState state = new ModelState();
+    private final SelfPreservationModel preservation = new SelfPreservationModel(state);
+    private final DeduplicationModel requests = new DeduplicationModel(state);
+    private final AccessControlModel grants = new AccessControlModel(state);
+    private final ReadModel reads = new ReadModel(state, preservation);
+
+    /** Creates a model in the state before the first log entry. */
+    public RegistryModel() {}
+
+    /** Creates a model from the records of a snapshot. */
+    public RegistryModel(List<SnapshotRecord> snapshot) {
+        state.load(snapshot);
+    }
+
+    /** Advances the log index and term past a Raft-internal entry, which has no commands. */
+    public void skip(long index, long term) {
+        state.logIndex = index;
+        state.term = term;
+    }
+
+    /** Applies a log entry, and returns the effect of each of its commands. */
+    public List<CommandEffect> apply(long index, long term, Entry entry) {
+        skip(index, term);
+        if (entry.getProposerTerm() == term) {
+            long bounded = Math.min(entry.getTimeMillis(), state.nowMillis + MAX_TIME_STEP_MILLIS);
+            state.nowMillis = Math.max(state.nowMillis, bounded);
+        }
+        advanceDedupWindow();
+        requests.evictExpired();
+        List<CommandEffect> effects = new ArrayList<>();
+        for (LoggedCommand command : entry.getCommandsList()) {
+            effects.add(apply(command, new LoggedPosition(index, effects.size())));
+        }
+        return effects;
+    }
+
+    private void advanceDedupWindow() {
+        state.evictedUntilMillis =
+                Math.max(state.evictedUntilMillis, state.nowMillis - state.settings.getRequestWindowMillis());
+    }
+
+    private CommandEffect apply(LoggedCommand command, LoggedPosition position) {
+        Optional<CommandEffect> stopped = precheck(command, position);
+        if (stopped.isPresent()) {
+            return stopped.get();
+        }
+        ModelStep step = new ModelStep(state, preservation, reads, grants);
+        LoggedCommand applied =
+                state.level < CONDITIONAL_REGISTRATION_LEVEL ? DeduplicationModel.unconditional(command) : command;
+        Outcome outcome = step.perform(applied);
+        advanceDedupWindow();
+        state.revision += step.changedAnything() ? 1 : 0;
+        ResponseInfo reported = new ResponseInfo(position, state.revision, state.nowMillis);
+        if (command.hasRequest()) {
+            requests.remember(applied, reported, outcome);
+        }
+        return new CommandEffect(command, position, reported, outcome, true, step.changes());
+    }
+
+    private Optional<CommandEffect> precheck(LoggedCommand command, LoggedPosition position) {
+        int required = switch (command.getCommandCase()) {
+            case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
+            case SET_GRANT, REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;
+            case RENEW -> command.getRenew().getRightsBefore() == 0 ? ModelState.FIRST_LEVEL : ACCESS_CONTROL_LEVEL;
+            case REPORT_CHECK, REMOVE_CRITICAL -> HealthCheckModel.LEVEL;
+            case REGISTER ->
+                HealthCheckModel.levelOf(
+                        command.getRegister().getSpec().getChecksList(),
+                        command.getRegister().getSpec().hasOrigin());
+            case UPDATE ->
+                HealthCheckModel.levelOf(
+                        command.getUpdate().getChecks().getChecksList(),
+                        command.getUpdate().hasOrigin());
+            case FOUND_CLUSTER -> BOOTSTRAP_ID_LEVEL;
+            default -> ModelState.FIRST_LEVEL;
+        };
+        if (required > state.level) {
+            return rejected(command, position, ErrorReason.ERROR_REASON_FEATURE_LEVEL_TOO_LOW, required);
+        }
+        Optional<ErrorReason> denied = grants.authorize(command);
+        if (denied.isPresent()) {
+            return rejected(
+                    command,
+                    position,
+                    denied.get(),
+                    requests.find(command.getRequest()).isPresent() ? 1 : 0);
+        }
+        if (command.hasRequest()) {
+            Optional<RequestRecord> remembered = requests.find(command.getRequest());
+            if (remembered.isPresent()) {
+                return requests.isSame(command)
+                        ? Optional.of(deduplicated(command, position, remembered.get()))
+                        : rejected(command, position, ErrorReason.ERROR_REASON_REQUEST_ID_REUSED, 0);
+            }
+            requests.evictAcknowledged(command.getRequest());
+            if (requests.isTooOld(command.getRequest())) {
+                return rejected(command, position, ErrorReason.ERROR_REASON_REQUEST_TOO_OLD, 0);
+            }
+            if (requests.isFullFor(command.getRequest())) {
+                return rejected(
+                        command,
+                        position,
+                        ErrorReason.ERROR_REASON_TOO_MANY_REQUESTS_REMEMBERED,
+                        state.settings.getMaxRememberedRequests());
+            }
+        }
+        return command.getNotAfterMillis() != 0 && state.nowMillis > command.getNotAfterMillis()
+                ? rejected(command, position, ErrorReason.ERROR_REASON_DEADLINE_PASSED, command.getNotAfterMillis())
+                : Optional.empty();
+    }
+
+    private Optional<CommandEffect> rejected(
+            LoggedCommand command, LoggedPosition position, ErrorReason reason, long detail) {
+        ResponseInfo reported = new ResponseInfo(position, state.revision, state.nowMillis);
+        return Optional.of(new CommandEffect(
+                command, position, reported, ModelOutcomes.rejected(reason, detail), false, List.of()));
+    }
+
+    private static CommandEffect deduplicated(LoggedCommand command, LoggedPosition position, RequestRecord first) {
+        ResponseInfo reported = new ResponseInfo(
+                new LoggedPosition(first.getLogIndex(), first.getCommandIndex()),
+                first.getRevision(),
+                first.getAppliedAtMillis());
+        return new CommandEffect(command, position, reported, first.getOutcome(), false, List.of());
+    }
+
+    /** Returns the index of the last applied entry. */
+    public long logIndex() {
+        return state.logIndex;
+    }
+
+    public long revision() {
+        return state.revision;
+    }
+
+    /** Returns the current registry time. */
+    public long nowMillis() {
+        return state.nowMillis;
+    }
+
+    /** Returns the registry time at which the new leader's grace period ends. It delays a lease expiry by at most one TTL. */
+    public long graceUntilMillis() {
+        return state.graceUntilMillis;
+    }
+
+    /** Returns the length of the grace period that leases get after a leader change. */
+    public long graceMillis() {
+        return state.settings.getGraceMillis();
+    }
+
+    /** Returns the cluster's feature level. */
+    public int level() {
+        return state.level;
+    }
+
+    /** Returns true if a service is in self-preservation. */
+    public boolean isInSelfPreservation(ServiceName service) {
+        return preservation.isActive(service);
+    }
+
+    /** Returns an instance as a read would return it, or empty if it does not exist. */
+    public Optional<Instance> find(InstanceName name) {
+        return state.find(name).map(reads::withLease);
+    }
+
+    /** Returns the instances of a service that match a filter, as a read would return them, ordered by id. */
+    public List<Instance> discover(ServiceName service, InstanceFilter filter) {
+        return members(service).stream()
+                .map(reads::withLease)
+                .filter(instance -> matches(filter, instance))
+                .toList();
+    }
+
+    /** Returns all instances, without the lease fields that every renewal changes. */
+    public List<Instance> all() {
+        return state.services.values().stream()
+                .flatMap(service -> service.values().stream())
+                .map(reads::withoutLease)
+                .toList();
+    }
+
+    /** Returns the number of instances of a service. */
+    public int sizeOf(ServiceName service) {
+        return state.sizeOf(service);
+    }
+
+    /** Returns the summaries of all services in a namespace, ordered by name. */
+    public List<ServiceSummary> services(String namespace) {
+        return state.services.keySet().stream()
+                .filter(service -> service.namespace().equals(namespace))
+                .map(this::summary)
+                .toList();
+    }
+
+    private ServiceSummary summary(ServiceName service) {
+        SortedMap<EffectiveStatus, Integer> counts = new TreeMap<>();
+        for (InstanceRecord instance : members(service)) {
+            counts.merge(reads.withoutLease(instance).getStatus(), 1, Integer::sum);
+        }
+        ServiceSummary.Builder summary = ServiceSummary.newBuilder()
+                .setService(service.service())
+                .setTotal(state.sizeOf(service))
+                .setHealthy(counts.entrySet().stream()
+                        .filter(count -> ReadModel.isHealthy(count.getKey()))
+                        .mapToInt(Map.Entry::getValue)
+                        .sum())
+                .setHeld(isInSelfPreservation(service))
+                .setModifiedRevision(state.modified.getOrDefault(service, 0L));
+        counts.forEach((status, count) ->
+                summary.addCounts(StatusCount.newBuilder().setStatus(status).setCount(count)));
+        return summary.build();
+    }
+
+    private Collection<InstanceRecord> members(ServiceName service) {
+        return state.services.getOrDefault(service, new TreeMap<>()).values();
+    }
+
+    /** Returns true if an instance matches a filter of the public API. */
+    public static boolean matches(InstanceFilter filter, Instance instance) {
+        return switch (filter) {
+            case INSTANCE_FILTER_UNSPECIFIED, INSTANCE_FILTER_HEALTHY -> instance.getHealthy();
+            case INSTANCE_FILTER_ALIVE ->
+                instance.getHeld() || instance.getStatus() != EffectiveStatus.EFFECTIVE_STATUS_LAPSED;
+            case INSTANCE_FILTER_ALL -> true;
+            case UNRECOGNIZED -> throw new IllegalArgumentException("filter: " + filter + " (expected: a known one)");
+        };
+    }
+
+    /** Returns all leases, ordered by id. */
+    public Collection<LeaseRecord> leases() {
+        return state.leases.values();
+    }
+
+    /** Returns the earliest registry time at which a lease may expire, given the current grace period. */
+    public long expiresAtMillis(LeaseRecord lease) {
+        return LeaseExpiryRule.expiresAt(lease, state.graceUntilMillis);
+    }
+
+    /** Returns all rows of the state, for comparing two models. Request fingerprints are omitted, because only the node computes them. */
+    Set<Object> rows() {
+        Set<Object> rows = new HashSet<>();
+        state.services.values().forEach(members -> rows.addAll(members.values()));
+        rows.addAll(state.modified.entrySet());
+        rows.addAll(state.leases.values());
+        rows.addAll(state.lapses.values());
+        rows.addAll(state.holds.values());
+        rows.addAll(state.clients.values());
+        state.requests
+                .values()
+                .forEach(
+                        record -> rows.add(record.toBuilder().clearFingerprint().build()));
+        rows.addAll(state.replaced.entrySet());
+        rows.addAll(state.overrides.values());
+        rows.addAll(state.grants.values());
+        rows.add(state.access);
+        rows.add(List.of(
+                state.logIndex,
+                state.term,
+                state.revision,
+                state.nowMillis,
+                state.nextLeaseId,
+                state.bootstrapId,
+                state.graceUntilMillis,
+                state.startedTerm,
+                state.evictedUntilMillis,
+                state.level,
+                state.settings));
+        return rows;
+    }
+}

@@ -1,0 +1,189 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.proto.log.v1.HoldRecord;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.LapseRecord;
+import io.serviceregistry.proto.log.v1.LeaseRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Models self-preservation after a mass lease expiry, as specified in docs/internals/model.md. Computes every count by scanning the whole state. */
+final class SelfPreservationModel {
+    /** The feature level from which self-preservation requires a whole zone, or the whole registry, to be unresponsive. */
+    private static final int ZONE_RULE_LEVEL = 3;
+
+    private static final long RETENTION_MILLIS = 60_000;
+
+    private final ModelState state;
+
+    SelfPreservationModel(ModelState state) {
+        this.state = state;
+    }
+
+    boolean isActive(ServiceName service) {
+        return state.holds.containsKey(service);
+    }
+
+    /** Returns true if self-preservation retains the instance of an expired lease. */
+    boolean preserves(long leaseId, ServiceName service) {
+        return state.lapses.containsKey(leaseId) && isActive(service);
+    }
+
+    boolean usesZoneRule() {
+        return state.level >= ZONE_RULE_LEVEL;
+    }
+
+    void evictOld() {
+        long retentionMillis = usesZoneRule() ? RETENTION_MILLIS : 0;
+        state.lapses
+                .values()
+                .removeIf(lapse -> lapse.getCountsUntilMillis() + retentionMillis <= state.nowMillis
+                        && !isActive(ModelState.serviceOf(lapse)));
+    }
+
+    void onExpired(LeaseRecord lease, String zone) {
+        state.lapses.put(
+                lease.getLeaseId(),
+                LapseRecord.newBuilder()
+                        .setZone(usesZoneRule() ? zone : "")
+                        .setLeaseId(lease.getLeaseId())
+                        .setNamespace(lease.getKey().getNamespace())
+                        .setService(lease.getKey().getService())
+                        .setCountsUntilMillis(state.nowMillis + lease.getTtlMillis())
+                        .build());
+    }
+
+    void removed(long leaseId) {
+        state.lapses.computeIfPresent(
+                leaseId, (id, lapse) -> lapse.toBuilder().setRemoved(true).build());
+    }
+
+    void recovered(long leaseId) {
+        LapseRecord lapse = state.lapses.remove(leaseId);
+        if (lapse != null) {
+            ServiceName service = ModelState.serviceOf(lapse);
+            if (of(service).stream().allMatch(LapseRecord::getRemoved)) {
+                release(service);
+            }
+        }
+    }
+
+    boolean isMassExpiry(ServiceName service) {
+        List<LapseRecord> lapses = of(service);
+        long removed = lapses.stream().filter(LapseRecord::getRemoved).count();
+        return lapses.size() >= state.settings.getStormMinLapses()
+                && 100L * lapses.size() > (state.sizeOf(service) + removed) * state.settings.getStormPercent();
+    }
+
+    void activate(ServiceName service, long requiredAlive) {
+        state.holds.put(
+                service,
+                HoldRecord.newBuilder()
+                        .setEnough(requiredAlive)
+                        .setNamespace(service.namespace())
+                        .setService(service.service())
+                        .setUntilMillis(state.nowMillis + state.settings.getMaxHoldMillis())
+                        .build());
+    }
+
+    /** Returns true if a service in self-preservation has reached the number of live instances that ends it. */
+    boolean hasRecovered(ServiceName service) {
+        HoldRecord hold = state.holds.get(service);
+        return hold != null && hold.getEnough() != 0 && alive(service).count() >= hold.getEnough();
+    }
+
+    void release(ServiceName service) {
+        if (isActive(service)) {
+            state.holds.remove(service);
+            state.lapses.values().removeIf(lapse -> ModelState.serviceOf(lapse).equals(service));
+        }
+    }
+
+    List<ServiceName> due() {
+        return state.holds.values().stream()
+                .filter(hold -> hold.getUntilMillis() <= state.nowMillis)
+                .map(ModelState::serviceOf)
+                .toList();
+    }
+
+    /** Returns the recorded lease expiries of a service. */
+    List<LapseRecord> of(ServiceName service) {
+        return state.lapses.values().stream()
+                .filter(lapse -> ModelState.serviceOf(lapse).equals(service))
+                .toList();
+    }
+
+    /**
+     * Returns the services not yet in self-preservation that still have an expired instance in an unresponsive zone among {@code zones}, or
+     * anywhere if the whole registry is unresponsive.
+     */
+    SortedSet<ServiceName> affectedServices(SortedSet<String> zones) {
+        boolean everywhere = isUnresponsive("");
+        Set<String> unresponsive = zones.stream().filter(this::isUnresponsive).collect(Collectors.toSet());
+        return state.lapses.values().stream()
+                .filter(lapse -> everywhere || unresponsive.contains(lapse.getZone()))
+                .filter(lapse -> !lapse.getRemoved() && !isActive(ModelState.serviceOf(lapse)))
+                .map(ModelState::serviceOf)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Returns the number of live instances that a service needs to avoid self-preservation, or 0 if it already has that many. */
+    long requiredAlive(ServiceName service) {
+        List<LapseRecord> lapses = of(service);
+        long unresponsiveSince = lapses.stream()
+                .filter(lapse -> !lapse.getRemoved())
+                .map(lapse -> state.leases.get(lapse.getLeaseId()))
+                .mapToLong(lease -> lease.getDeadlineMillis() - lease.getTtlMillis())
+                .min()
+                .orElseThrow();
+        long newcomers = alive(service)
+                .filter(instance -> instance.getRegisteredAtMillis() > unresponsiveSince)
+                .count();
+        long alive = alive(service).count();
+        long formerSize = lapses.size() + alive - newcomers;
+        long requiredPercent = 100L - state.settings.getStormPercent();
+        return 100 * alive < requiredPercent * formerSize ? (requiredPercent * formerSize + 99) / 100 : 0;
+    }
+
+    /** Returns true if most leases in a zone, and in most of its services, have expired. An empty zone name means the whole registry. */
+    private boolean isUnresponsive(String zone) {
+        Map<ServiceName, Long> lapses = state.lapses.values().stream()
+                .filter(lapse ->
+                        lapse.getCountsUntilMillis() > state.nowMillis || isActive(ModelState.serviceOf(lapse)))
+                .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone))
+                .collect(Collectors.groupingBy(ModelState::serviceOf, Collectors.counting()));
+        Map<ServiceName, Long> alive = state.services.keySet().stream()
+                .flatMap(this::alive)
+                .filter(instance -> instance.getSpec().getTtlMillis() != 0)
+                .filter(instance ->
+                        zone.isEmpty() || instance.getSpec().getZone().equals(zone))
+                .collect(Collectors.groupingBy(
+                        instance -> InstanceName.of(instance.getSpec().getKey()).service(), Collectors.counting()));
+        Set<ServiceName> services = new TreeSet<>(lapses.keySet());
+        services.addAll(alive.keySet());
+        long unresponsive = lapses.entrySet().stream()
+                .filter(service -> service.getValue() > alive.getOrDefault(service.getKey(), 0L))
+                .count();
+        long remembered = state.lapses.values().stream()
+                .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone))
+                .count();
+        return remembered >= state.settings.getStormMinLapses()
+                && sum(lapses) > sum(alive)
+                && (services.size() == 1 || 2 * (unresponsive - 1) > services.size() - 1);
+    }
+
+    private Stream<InstanceRecord> alive(ServiceName service) {
+        return state.services.getOrDefault(service, new TreeMap<>()).values().stream()
+                .filter(instance -> !instance.hasLapsedAtMillis());
+    }
+
+    private static long sum(Map<ServiceName, Long> counts) {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+}

@@ -1,0 +1,99 @@
+package io.serviceregistry.bench.robustness.scenario;
+
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.harness.ReconfigurableCluster;
+import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
+import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.InstanceKey;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Restores each node of a new cluster from a backup, and checks that every node has the source cluster's instances at the backup's
+ * revision, and that the state digests match.
+ */
+final class BackupRestoreCheck implements AutoCloseable {
+    private static final String CLUSTER_ID = "restored";
+
+    private final ReferenceBackup backup;
+    private final RegistryCluster planned;
+    private final ReconfigurableCluster cluster;
+    private final List<Violation> violations = new ArrayList<>();
+
+    /** Configures a cluster of the given size in its own directory, without starting it. */
+    BackupRestoreCheck(RobustnessPlan plan, ReferenceBackup backup, int nodes) {
+        this.backup = backup;
+        Path directory = plan.directory().resolve("restored-" + nodes);
+        this.planned = new RegistryCluster(CLUSTER_ID, nodes, directory, plan.java(), plan.settings());
+        this.cluster = new ReconfigurableCluster(planned);
+    }
+
+    /** Restores and starts the nodes, compares them with the source cluster, and returns the violations. */
+    List<Violation> run() {
+        for (String node : planned.ids()) {
+            int exitCode = planned.restore(node, backup.file());
+            if (exitCode != 0) {
+                throw new IllegalStateException(
+                        node + " cannot be restored: exit code " + exitCode + ", see " + planned.logFile(node));
+            }
+        }
+        cluster.start();
+        cluster.nodes().forEach(this::compare);
+        cluster.awaitMatchingDigests().ifPresent(violations::add);
+        violations.addAll(cluster.digests().violations());
+        return violations;
+    }
+
+    private void compare(String node) {
+        Map<InstanceKey, Instance> expected = durableFields(backup.content().values());
+        Set<String> services =
+                backup.content().keySet().stream().map(InstanceKey::getService).collect(Collectors.toSet());
+        Map<InstanceKey, Instance> found =
+                durableFields(cluster.calls(node).localInstances(services).values());
+        if (expected.equals(found)) {
+            return;
+        }
+        expected.forEach((key, instance) -> {
+            if (!instance.equals(found.get(key))) {
+                addViolation(node + " was restored and has, for " + key.getInstanceId() + " of " + key.getService()
+                        + ": " + found.get(key) + "; the source had " + instance);
+            }
+        });
+        found.keySet().stream()
+                .filter(key -> !expected.containsKey(key))
+                .forEach(key -> addViolation(node + " was restored and has " + key.getInstanceId() + " of "
+                        + key.getService() + ", which the source did not"));
+    }
+
+    private void addViolation(String what) {
+        violations.add(new Violation("BackupIsTheState", what.replace('\n', ' ')));
+    }
+
+    /**
+     * Reduces instances to the fields that a restore preserves. Timestamps are shifted and lease deadlines restart, so both are omitted.
+     */
+    private static Map<InstanceKey, Instance> durableFields(Iterable<Instance> instances) {
+        Map<InstanceKey, Instance> durableFields = new HashMap<>();
+        for (Instance instance : instances) {
+            durableFields.put(
+                    instance.getSpec().getKey(),
+                    Instance.newBuilder()
+                            .setSpec(instance.getSpec())
+                            .setLeaseId(instance.getLeaseId())
+                            .setRegisteredRevision(instance.getRegisteredRevision())
+                            .build());
+        }
+        return durableFields;
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -1,0 +1,228 @@
+package io.serviceregistry.bench.robustness.scenario;
+
+import io.serviceregistry.bench.cluster.AutoRenewedInstances;
+import io.serviceregistry.bench.cluster.Polling;
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
+import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
+import io.serviceregistry.bench.robustness.harness.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.ScenarioHarness;
+import io.serviceregistry.bench.robustness.workload.ExpiringLeases;
+import io.serviceregistry.bench.robustness.workload.RenewalLatencyProbe;
+import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.proto.v1.DiscoverResponse;
+import io.serviceregistry.proto.v1.StatusResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+
+/**
+ * The {@code lapse} scenario: the leases of many services expire at once, first without self-preservation and then with it. Without it, the
+ * instances must be removed within two seconds after their removal delay. With it, they must be served and marked as preserved for the
+ * maximum period, counted from their expiry, and be removed soon afterwards. Other leases are renewed throughout, and must not expire.
+ */
+public final class MassExpiryScenario {
+    private static final int LIVE_LEASES = 1_000;
+    private static final long LIVE_INSTANCES = LIVE_LEASES + 1; // plus the instance of the renewal probe
+
+    /**
+     * The base TTL. With the increment per thousand leases, it is long enough to register all leases on two busy cores before any expires.
+     */
+    private static final Duration BASE_TTL = Duration.ofSeconds(10);
+
+    private static final Duration TTL_PER_THOUSAND = Duration.ofMillis(800);
+
+    /** The maximum number of leases that expire in a warm-up round, which lets the nodes JIT-compile the expiry path. */
+    private static final int MAX_WARM_UP_LEASES = 20_000;
+
+    private static final Duration WARM_UP_TTL = Duration.ofSeconds(5);
+    private static final Duration PRESERVATION = Duration.ofSeconds(10);
+    private static final long SLACK_MILLIS = 2_000;
+    private static final long RELEASE_DELAY_MILLIS = 2_000; // the leader checks the period once per second
+    private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final RobustnessPlan plan;
+    private final int leases;
+    private final Duration preservation;
+    private final long retentionMillis;
+    private final long slackMillis;
+    private final String name;
+    private final MonitoredCluster cluster;
+    private final Consumer<String> progress;
+    private final SplittableRandom random;
+    private final List<Violation> violations = new ArrayList<>();
+    private final Map<String, String> counts = new LinkedHashMap<>();
+    private int preservedResponses;
+
+    private MassExpiryScenario(
+            RobustnessPlan plan, String name, int leases, Duration preservation, Consumer<String> progress) {
+        this.plan = plan;
+        this.leases = leases;
+        this.preservation = preservation;
+        this.retentionMillis = preservation.isZero() ? ExpiringLeases.REMOVE_AFTER.toMillis() : preservation.toMillis();
+        // With self-preservation, both the expiry and the later removal may be late.
+        this.slackMillis = preservation.isZero() ? SLACK_MILLIS : 2 * SLACK_MILLIS + RELEASE_DELAY_MILLIS;
+        this.name = name;
+        this.cluster = new MonitoredCluster(plan);
+        this.progress = progress;
+        this.random = new SplittableRandom(plan.seed());
+    }
+
+    /**
+     * Runs the scenario without and with self-preservation, like {@link FaultScheduleRunner#run}. Ignores the fault counts of the plan.
+     *
+     * @param leases the number of leases that expire, ten per service
+     */
+    public static RobustnessReport run(RobustnessPlan plan, int leases, Consumer<String> progress) {
+        List<Violation> violations = new ArrayList<>();
+        Map<String, String> counts = new LinkedHashMap<>();
+        for (MassExpiryScenario run : List.of(
+                new MassExpiryScenario(
+                        plan.inSubdirectory("ungoverned").withSettings("storm:\n  percent: 100\n"),
+                        "without self-preservation",
+                        leases,
+                        Duration.ZERO,
+                        progress),
+                new MassExpiryScenario(
+                        plan.inSubdirectory("governed")
+                                .withSettings("storm:\n  max-hold: " + PRESERVATION.toSeconds() + "s\n"),
+                        "with self-preservation",
+                        leases,
+                        PRESERVATION,
+                        progress))) {
+            RobustnessReport report = ScenarioHarness.runWithCleanup(run.plan, run.cluster::close, run::report);
+            violations.addAll(report.violations());
+            report.counts().forEach((what, value) -> counts.put(run.name + ": " + what, value));
+        }
+        return new RobustnessReport(violations, List.of(), counts);
+    }
+
+    private RobustnessReport report() {
+        progress.accept(name + ": starting " + plan.nodes() + " nodes");
+        cluster.start();
+        List<String> addresses = cluster.addresses();
+        try (AutoRenewedInstances live = new AutoRenewedInstances("living", 10, cluster.cluster());
+                RegistryClient client =
+                        RegistryClient.builder().addresses(addresses).build();
+                RenewalLatencyProbe probe = new RenewalLatencyProbe(cluster.calls(), client)) {
+            live.register(LIVE_LEASES, List.of(Duration.ofSeconds(15)));
+            live.watch();
+            progress.accept(name + ": warming up");
+            warmUp(addresses);
+            progress.accept(name + ": registering " + leases + " leases");
+            Duration ttl = BASE_TTL.plus(TTL_PER_THOUSAND.multipliedBy(leases / 1_000));
+            ExpiringLeases expiring = new ExpiringLeases(leases, ttl, addresses, plan.seed());
+            expiring.renewForTheLastTime(cluster.calls().get(0));
+            progress.accept(name + ": " + expiring.count() + " leases will expire within "
+                    + (expiring.lastExpiryMillis() - expiring.firstExpiryMillis()) + " ms of registry time");
+            awaitTime(expiring.firstExpiryMillis() - SLACK_MILLIS);
+            probe.resetStatistics();
+            awaitRemoval(expiring);
+            probe.close();
+            violations.addAll(live.violations());
+            counts.put("renewals of live leases meanwhile", probe.latency() + "; others: " + probe.otherOutcomes());
+            counts.put(
+                    "expiries of " + LIVE_LEASES + " live leases",
+                    Integer.toString(live.violations().size()));
+        }
+        violations.addAll(cluster.digests().violations());
+        return new RobustnessReport(violations, List.of(), counts);
+    }
+
+    private void warmUp(List<String> addresses) {
+        ExpiringLeases unused =
+                new ExpiringLeases(Math.min(leases, MAX_WARM_UP_LEASES), WARM_UP_TTL, addresses, plan.seed());
+        if (!Polling.until(this::onlyLiveRemain)) {
+            throw new IllegalStateException("the expired warm-up instances were not removed");
+        }
+    }
+
+    /** Returns true if every node has removed all instances except for those that are still renewed. */
+    private boolean onlyLiveRemain() {
+        return statusValues(StatusResponse::getInstances)
+                        .filter(count -> count <= LIVE_INSTANCES)
+                        .count()
+                == plan.nodes();
+    }
+
+    private void awaitRemoval(ExpiringLeases expiring) {
+        long boundMillis = expiring.lastExpiryMillis() + retentionMillis;
+        boolean[] firstGone = {false};
+        boolean gone = Polling.until(() -> {
+            long least = statusValues(StatusResponse::getInstances).min().orElse(Long.MAX_VALUE);
+            long timeMillis = registryTimeMillis();
+            if (!firstGone[0] && least < expiring.count() + LIVE_INSTANCES) {
+                firstGone[0] = true;
+                counts.put(
+                        "first removed after TTL and " + retentionName(),
+                        (timeMillis - expiring.firstExpiryMillis() - retentionMillis) + " ms");
+                if (timeMillis < expiring.firstExpiryMillis() + retentionMillis) {
+                    violations.add(new Violation("NoEarlyExpiry", "instances were removed before they were due"));
+                }
+            }
+            if (!preservation.isZero() && !firstGone[0] && timeMillis > expiring.lastExpiryMillis() + SLACK_MILLIS) {
+                checkPreserved(expiring);
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+            return onlyLiveRemain();
+        });
+        long lateMillis = registryTimeMillis() - boundMillis;
+        counts.put("all removed from all nodes after TTL and " + retentionName(), lateMillis + " ms");
+        counts.put("responses checked during self-preservation", Integer.toString(preservedResponses));
+        if (!gone || lateMillis > slackMillis) {
+            violations.add(new Violation(
+                    "EventualExpiry",
+                    "the removal of expired instances is late by " + lateMillis + " ms; bound: " + slackMillis
+                            + " ms"));
+        }
+    }
+
+    private String retentionName() {
+        return preservation.isZero() ? "removal delay" : "self-preservation";
+    }
+
+    /**
+     * Checks that a random node serves the expired instances of a service as preserved. Ignores a response from after the earliest possible
+     * end of self-preservation, when instances may already be removed.
+     */
+    private void checkPreserved(ExpiringLeases expiring) {
+        SingleNodeClient node = cluster.calls().get(random.nextInt(plan.nodes()));
+        DiscoverResponse response = expiring.discoverRandomService(node, random);
+        boolean stillHeld =
+                response.getHeader().getRegistryTimeMillis() < expiring.firstExpiryMillis() + preservation.toMillis();
+        if (stillHeld) {
+            preservedResponses++;
+            if (!ExpiringLeases.isFullyPreserved(response)) {
+                violations.add(new Violation(
+                        "StormGovernor", node.node() + " does not return the preserved instances: " + response));
+            }
+        }
+    }
+
+    private void awaitTime(long registryTimeMillis) {
+        if (!Polling.until(() -> registryTimeMillis() >= registryTimeMillis)) {
+            throw new IllegalStateException("registry time does not advance");
+        }
+    }
+
+    private long registryTimeMillis() {
+        return statusValues(status -> status.getHeader().getRegistryTimeMillis())
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns one value from the latest status of each node that is responding. */
+    private LongStream statusValues(ToLongFunction<StatusResponse> figure) {
+        return cluster.calls().stream()
+                .flatMap(node -> cluster.poller().status(node.node()).stream())
+                .mapToLong(figure);
+    }
+}

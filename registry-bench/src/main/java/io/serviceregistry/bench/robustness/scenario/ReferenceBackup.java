@@ -1,0 +1,68 @@
+package io.serviceregistry.bench.robustness.scenario;
+
+import io.serviceregistry.bench.cluster.Polling;
+import io.serviceregistry.bench.robustness.checker.DigestChecker;
+import io.serviceregistry.bench.robustness.workload.RevisionHistoryWatch;
+import io.serviceregistry.client.BackupProgress;
+import io.serviceregistry.client.BackupSummary;
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.InstanceKey;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+
+/**
+ * A backup taken from a cluster under load, with the state that restoring it must produce.
+ *
+ * @param file the complete backup file
+ * @param summary the backup's metadata; the digest checker has a node's digest at the same log index
+ * @param content the instances at the backup's revision, as delivered by a watch
+ * @param attempts the number of backups taken; the earlier ones fell between two digest polls, or inside a coalesced watch step
+ */
+record ReferenceBackup(Path file, BackupSummary summary, Map<InstanceKey, Instance> content, int attempts) {
+    private static final int ATTEMPTS = 60;
+    private static final Duration DIGEST_WAIT = Duration.ofMillis(500);
+
+    /**
+     * Takes backups until one can be verified exactly: the cluster's digest at its log index and the instances at its revision are both
+     * known.
+     *
+     * @param address the address of the node to back up
+     * @param digests the checker that collects the nodes' digests; the backup's digest is added to it
+     */
+    static ReferenceBackup take(String address, Path file, DigestChecker digests, Random random) {
+        try (RegistryClient client = RegistryClient.builder()
+                        .name("backup")
+                        .addresses(List.of(address))
+                        .build();
+                RevisionHistoryWatch watch = new RevisionHistoryWatch(address, random)) {
+            Files.createFile(file);
+            if (!Polling.until(() -> watch.hasReached(0))) {
+                throw new IllegalStateException("failed to start a watch on " + address);
+            }
+            for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+                BackupSummary summary = client.backup(file, ReadOptions.linearizable(), BackupProgress.NONE);
+                if (!Polling.until(() -> watch.hasReached(summary.revision()))) {
+                    throw new IllegalStateException("the watch did not reach revision " + summary.revision());
+                }
+                Optional<Map<InstanceKey, Instance>> content = watch.at(summary.revision());
+                if (content.isPresent() && Polling.until(DIGEST_WAIT, () -> digests.hasDigestAt(summary.logIndex()))) {
+                    digests.add("the backup", summary.logIndex(), summary.stateDigest());
+                    return new ReferenceBackup(file, summary, content.get(), attempt);
+                }
+            }
+            throw new IllegalStateException(
+                    "of " + ATTEMPTS + " backups, none was at a position with a known digest and known content");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

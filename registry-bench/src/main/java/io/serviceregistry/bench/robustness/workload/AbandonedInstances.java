@@ -1,0 +1,173 @@
+package io.serviceregistry.bench.robustness.workload;
+
+import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.client.GrantedLease;
+import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.RegisterCondition;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceInstances;
+import io.serviceregistry.client.ServiceQuery;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers instances that are never renewed, and measures how long they stay in the registry. Each is the only instance of its service, so
+ * self-preservation does not retain it.
+ *
+ * <p>The guarantee is in registry time, which stops while there is no leader: despite leader changes, an instance is removed within two
+ * TTLs plus its removal delay plus a small slack. Wall time, which users experience, is only measured: from sending the registration to the
+ * first response without the instance.
+ */
+public final class AbandonedInstances implements AutoCloseable {
+    private static final Duration REMOVE_AFTER = Duration.ofSeconds(2);
+    private static final long SLACK_MILLIS = 1_500; // a leader change, its scan for due leases, and a commit
+    private static final int SHORTEST_TTL_SECONDS = 3;
+    private static final int DIFFERENT_TTLS = 3;
+    private static final long POLL_MILLIS = 200;
+
+    private final RegistryClient client;
+    private final ScheduledExecutorService timer;
+    private final RandomGenerator random;
+    private final List<Tracked> all = new ArrayList<>();
+
+    public AbandonedInstances(RegistryCluster cluster, ScheduledExecutorService timer, RandomGenerator random) {
+        this.client = cluster.client().name("dead").build();
+        this.timer = timer;
+        this.random = random;
+    }
+
+    /** Registers one more instance, and polls until it is removed. */
+    public synchronized void add() {
+        Duration ttl = Duration.ofSeconds(SHORTEST_TTL_SECONDS + random.nextInt(DIFFERENT_TTLS));
+        Tracked tracked = new Tracked("dead-%04d".formatted(all.size()), ttl, System.nanoTime());
+        all.add(tracked);
+        var unused = client.async()
+                .register(
+                        InstanceSpec.of(InstanceKey.of(tracked.service, "only"))
+                                .withLease(LeasePolicy.ofTtl(ttl).withRemoveAfter(REMOVE_AFTER)),
+                        RegisterCondition.none())
+                .whenComplete((granted, failure) -> tracked.registered(granted));
+    }
+
+    public synchronized int size() {
+        return all.size();
+    }
+
+    /** Returns true if every instance has been removed or has failed to register. */
+    public synchronized boolean allRemoved() {
+        return all.stream().allMatch(Tracked::isDone);
+    }
+
+    public synchronized List<Violation> violations() {
+        return all.stream().flatMap(tracked -> tracked.violations().stream()).toList();
+    }
+
+    /** Returns each removed instance's lifetime in wall time, divided by two TTLs plus the removal delay, in ascending order. */
+    public synchronized double[] wallTimeRatios() {
+        return all.stream()
+                .filter(tracked -> tracked.removedNanos != 0)
+                .mapToDouble(Tracked::wallTimeRatio)
+                .sorted()
+                .toArray();
+    }
+
+    /** Like {@link #wallTimeRatios}, but in registry time, up to the last response that contained the instance. */
+    public synchronized double[] registryTimeRatios() {
+        return all.stream()
+                .filter(tracked -> tracked.removedNanos != 0)
+                .mapToDouble(Tracked::registryTimeRatio)
+                .sorted()
+                .toArray();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    private final class Tracked {
+        private final String service;
+        private final Duration ttl;
+        private final long sentNanos;
+        private long grantedMillis;
+        private long lastSeenMillis;
+        private volatile long removedNanos;
+        private volatile boolean failed;
+        private final List<Violation> violations = new ArrayList<>();
+
+        private Tracked(String service, Duration ttl, long sentNanos) {
+            this.service = service;
+            this.ttl = ttl;
+            this.sentNanos = sentNanos;
+        }
+
+        private void registered(@Nullable GrantedLease granted) {
+            if (granted == null) {
+                failed = true; // the instance may or may not exist, so it cannot be measured
+                return;
+            }
+            grantedMillis = granted.header().registryTimeMillis();
+            schedulePoll();
+        }
+
+        private void schedulePoll() {
+            var unused = timer.schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        private void poll() {
+            var unused = client.async()
+                    .discover(ServiceQuery.of(service).withFilter(InstanceFilter.ALL))
+                    .whenComplete((found, failure) -> {
+                        if (found == null) {
+                            schedulePoll();
+                        } else {
+                            onResponse(found);
+                        }
+                    });
+        }
+
+        private synchronized void onResponse(ServiceInstances found) {
+            if (found.instances().isEmpty()) {
+                removedNanos = System.nanoTime();
+                return;
+            }
+            lastSeenMillis = found.header().registryTimeMillis();
+            if (lastSeenMillis - grantedMillis > boundMillis() + SLACK_MILLIS && violations.isEmpty()) {
+                violations.add(new Violation(
+                        "EventualExpiry",
+                        service + " is still registered " + (lastSeenMillis - grantedMillis)
+                                + " ms of registry time after its last renewal; bound: " + boundMillis() + " ms"));
+            }
+            schedulePoll();
+        }
+
+        private long boundMillis() {
+            return ttl.multipliedBy(2).plus(REMOVE_AFTER).toMillis();
+        }
+
+        private boolean isDone() {
+            return failed || removedNanos != 0;
+        }
+
+        private synchronized List<Violation> violations() {
+            return List.copyOf(violations);
+        }
+
+        private double wallTimeRatio() {
+            return (removedNanos - sentNanos) / 1e6 / boundMillis();
+        }
+
+        private synchronized double registryTimeRatio() {
+            return (double) (lastSeenMillis - grantedMillis) / boundMillis();
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package io.serviceregistry.bench.robustness.workload;
+
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.InstanceUpdate;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ReportedStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/**
+ * Generates events for watches: registers, updates, abandons and deregisters instances of 50 services as fast as the cluster allows. Failed
+ * writes are ignored.
+ */
+public final class InstanceChurnWorkload implements AutoCloseable {
+    private static final int SERVICES = 50;
+    private static final int INSTANCES = 10;
+    private static final int IN_FLIGHT = 16;
+    private static final LeasePolicy SHORT_LEASE =
+            LeasePolicy.ofTtl(Duration.ofSeconds(1)).withRemoveAfter(Duration.ofSeconds(1));
+    private static final List<ReportedStatus> STATUSES =
+            List.of(ReportedStatus.UP, ReportedStatus.UP, ReportedStatus.DOWN, ReportedStatus.DRAINING);
+
+    private final RegistryClient client;
+    private final SplittableRandom random;
+    private final AtomicLong writes = new AtomicLong();
+    private volatile boolean running = true;
+    private volatile boolean abandonsLeases = true;
+
+    public InstanceChurnWorkload(List<String> addresses, long seed) {
+        this.client = RegistryClient.builder()
+                .name("watched-load")
+                .addresses(addresses)
+                .build();
+        this.random = new SplittableRandom(seed);
+    }
+
+    public static List<String> services() {
+        return IntStream.range(0, SERVICES).mapToObj("s-%02d"::formatted).toList();
+    }
+
+    public void start() {
+        for (int i = 0; i < IN_FLIGHT; i++) {
+            next();
+        }
+    }
+
+    /** Stops registering instances with short leases. The existing ones expire and are removed within a few seconds. */
+    public void stopAbandoningLeases() {
+        abandonsLeases = false;
+    }
+
+    public void stop() {
+        running = false;
+    }
+
+    public long writes() {
+        return writes.get();
+    }
+
+    private void next() {
+        if (running) {
+            var unused = write().whenComplete((done, failure) -> {
+                writes.incrementAndGet();
+                next();
+            });
+        }
+    }
+
+    private CompletableFuture<?> write() {
+        InstanceKey key;
+        int choice;
+        int number;
+        synchronized (random) {
+            key = InstanceKey.of(services().get(random.nextInt(SERVICES)), "i-" + random.nextInt(INSTANCES));
+            choice = random.nextInt(100);
+            number = random.nextInt(1_000);
+        }
+        if (choice < 45 || (choice < 55 && !abandonsLeases)) {
+            return client.async().register(spec(key, number).withLease(LeasePolicy.withoutTtl()));
+        }
+        if (choice < 55) {
+            return client.async().register(spec(key, number).withLease(SHORT_LEASE));
+        }
+        if (choice < 75) {
+            return client.async().update(InstanceUpdate.of(key).withStatus(STATUSES.get(number % STATUSES.size())));
+        }
+        if (choice < 85) {
+            return client.async()
+                    .update(InstanceUpdate.of(key).withMetadata(Map.of("number", Integer.toString(number))));
+        }
+        return client.async().deregister(key, 0);
+    }
+
+    private static InstanceSpec spec(InstanceKey key, int number) {
+        return InstanceSpec.of(key).withMetadata(Map.of("number", Integer.toString(number)));
+    }
+
+    @Override
+    public void close() {
+        stop();
+        client.close();
+    }
+}

@@ -1,0 +1,357 @@
+package io.serviceregistry.bench.robustness.workload;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.serviceregistry.bench.history.proto.Operation;
+import io.serviceregistry.bench.history.proto.Outcome;
+import io.serviceregistry.proto.v1.Consistency;
+import io.serviceregistry.proto.v1.DeregisterRequest;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
+import io.serviceregistry.proto.v1.GetInstanceResponse;
+import io.serviceregistry.proto.v1.InstanceFilter;
+import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.proto.v1.InstanceSpec;
+import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.ListServicesRequest;
+import io.serviceregistry.proto.v1.Metadata;
+import io.serviceregistry.proto.v1.ReadOptions;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegisterResponse;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.ReportedStatus;
+import io.serviceregistry.proto.v1.RequestId;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.UpdateRequest;
+import io.serviceregistry.proto.v1.UpdateResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sequential client that performs random operations on a few contended instances, through healthy and faulty nodes, and records them in
+ * the history. Many are rejected by design, because another client has replaced the lease or changed the revision.
+ */
+public final class RandomOperationClient {
+    private static final int INSTANCES = 3;
+    private static final int MAX_ATTEMPTS = 4;
+    private static final int MIN_PADDING = 1_000;
+    private static final int MAX_PADDING = 3_000;
+    private static final long RETRY_NANOS = Duration.ofMillis(60).toNanos();
+    private static final Duration SHORT_DEADLINE = Duration.ofMillis(400);
+    private static final Duration LONG_DEADLINE = Duration.ofMillis(1_500);
+
+    /** The rejections that are not stored for deduplication, so that another attempt of the same request may have a different result. */
+    private static final List<String> TRANSIENT_REJECTIONS =
+            List.of("DEADLINE_PASSED", "TOO_MANY_REQUESTS_REMEMBERED", "FEATURE_LEVEL_TOO_LOW", "REQUEST_TOO_OLD");
+
+    private final int number;
+    private final List<SingleNodeClient> nodes;
+    private final RotatingServices services;
+    private final long maxThinkNanos;
+    private final HistoryRecorder history;
+    private final RandomGenerator random;
+    private final String id = UUID.randomUUID().toString();
+    private final Map<InstanceKey, Long> leases = new HashMap<>();
+    private final Map<InstanceKey, Long> revisions = new HashMap<>();
+    private long sequence;
+    private long registryTimeMillis;
+    private long revision;
+    private int values;
+    private volatile boolean stopping;
+
+    /**
+     * @param maxThink the maximum think time between a response and the next request
+     */
+    public RandomOperationClient(
+            int number,
+            List<SingleNodeClient> nodes,
+            RotatingServices services,
+            Duration maxThink,
+            HistoryRecorder history,
+            RandomGenerator random) {
+        this.number = number;
+        this.nodes = nodes;
+        this.services = services;
+        this.maxThinkNanos = maxThink.toNanos();
+        this.history = history;
+        this.random = random;
+    }
+
+    /** Stops the client after its current operation. */
+    public void stop() {
+        stopping = true;
+    }
+
+    /** Performs operations of all kinds until stopped, but only while {@code enabled} is true. */
+    public void run(BooleanSupplier enabled) {
+        while (!stopping) {
+            LockSupport.parkNanos(random.nextLong(maxThinkNanos));
+            if (enabled.getAsBoolean()) {
+                step(key());
+            }
+        }
+    }
+
+    /** Like {@link #run}, but only registers instances whose log entries span several sectors, without a pause. */
+    public void runLargeWrites(BooleanSupplier enabled) {
+        while (!stopping) {
+            if (enabled.getAsBoolean()) {
+                register(key(), "x".repeat(random.nextInt(MIN_PADDING, MAX_PADDING)));
+            } else {
+                LockSupport.parkNanos(maxThinkNanos);
+            }
+        }
+    }
+
+    private InstanceKey key() {
+        return InstanceKey.newBuilder()
+                .setService(services.any(history.nanos(), random))
+                .setInstanceId("i" + random.nextInt(INSTANCES))
+                .build();
+    }
+
+    private void step(InstanceKey key) {
+        int choice = random.nextInt(100);
+        if (choice < 22) {
+            register(key, "");
+        } else if (choice < 44) {
+            renew(key);
+        } else if (choice < 58) {
+            update(key);
+        } else if (choice < 64) {
+            deregister(key);
+        } else if (choice < 80) {
+            get(key);
+        } else if (choice < 99) {
+            discover(key);
+        } else {
+            list();
+        }
+    }
+
+    private void register(InstanceKey key, String padding) {
+        LeasePolicy.Builder lease = LeasePolicy.newBuilder();
+        switch (random.nextInt(4)) {
+            case 0 -> lease.setNoTtl(true);
+            case 1 -> lease.setTtlMillis(1_000).setRemoveAfterMillis(0);
+            case 2 -> lease.setTtlMillis(1_000 + random.nextInt(1_000)).setRemoveAfterMillis(700);
+            default -> lease.setTtlMillis(1_500).setNeverRemove(true);
+        }
+        RegisterRequest.Builder request = RegisterRequest.newBuilder()
+                .setRequestId(nextId())
+                .setInstance(InstanceSpec.newBuilder()
+                        .setKey(key)
+                        .putMetadata("value", number + "-" + ++values + padding)
+                        .setLease(lease));
+        int choice = random.nextInt(10);
+        if (choice < 3) {
+            request.setIfAbsent(true);
+        } else if (choice < 6 && leases.containsKey(key)) {
+            request.setPreviousLeaseId(leases.get(key));
+        }
+        RegisterRequest built = request.build();
+        RegisterResponse granted = perform(
+                RegistrationServiceGrpc.getRegisterMethod(),
+                built,
+                RegisterResponse::getHeader,
+                Operation.newBuilder().setRegister(built.toByteString()),
+                MAX_ATTEMPTS);
+        if (granted != null) {
+            leases.put(key, granted.getLeaseId());
+            revisions.put(key, granted.getHeader().getRevision());
+        }
+    }
+
+    private void renew(InstanceKey key) {
+        List<Long> ids = new ArrayList<>();
+        leases.forEach((held, lease) -> {
+            if (held.equals(key) || (held.getService().equals(key.getService()) && random.nextInt(3) == 0)) {
+                ids.add(lease);
+            }
+        });
+        if (ids.isEmpty()) {
+            return;
+        }
+        RenewRequest request = RenewRequest.newBuilder().addAllLeaseIds(ids).build();
+        // Never retried: a renewal has no request id, so a retry would be indistinguishable from a second renewal.
+        perform(
+                RegistrationServiceGrpc.getRenewMethod(),
+                request,
+                response -> response.getHeader(),
+                Operation.newBuilder().setRenew(request.toByteString()),
+                1);
+    }
+
+    private void update(InstanceKey key) {
+        UpdateRequest.Builder request =
+                UpdateRequest.newBuilder().setRequestId(nextId()).setKey(key);
+        if (leases.containsKey(key) && random.nextBoolean()) {
+            request.setLeaseId(leases.get(key));
+        }
+        if (revisions.containsKey(key) && random.nextBoolean()) {
+            request.setExpectedRevision(revisions.get(key));
+        }
+        if (random.nextInt(3) > 0) {
+            request.setMetadata(Metadata.newBuilder().putEntries("value", number + "-" + ++values));
+        } else {
+            request.setStatus(
+                    random.nextBoolean() ? ReportedStatus.REPORTED_STATUS_DRAINING : ReportedStatus.REPORTED_STATUS_UP);
+        }
+        UpdateRequest built = request.build();
+        UpdateResponse updated = perform(
+                RegistrationServiceGrpc.getUpdateMethod(),
+                built,
+                UpdateResponse::getHeader,
+                Operation.newBuilder().setUpdate(built.toByteString()),
+                MAX_ATTEMPTS);
+        if (updated != null) {
+            revisions.put(key, updated.getModifiedRevision());
+        }
+    }
+
+    private void deregister(InstanceKey key) {
+        DeregisterRequest.Builder request =
+                DeregisterRequest.newBuilder().setRequestId(nextId()).setKey(key);
+        if (leases.containsKey(key) && random.nextInt(4) > 0) {
+            request.setLeaseId(leases.get(key));
+        }
+        DeregisterRequest built = request.build();
+        perform(
+                RegistrationServiceGrpc.getDeregisterMethod(),
+                built,
+                response -> response.getHeader(),
+                Operation.newBuilder().setDeregister(built.toByteString()),
+                MAX_ATTEMPTS);
+    }
+
+    private void get(InstanceKey key) {
+        GetInstanceRequest request = GetInstanceRequest.newBuilder()
+                .setKey(key)
+                .setRead(randomReadOptions())
+                .build();
+        GetInstanceResponse found = perform(
+                DiscoveryServiceGrpc.getGetInstanceMethod(),
+                request,
+                GetInstanceResponse::getHeader,
+                Operation.newBuilder().setGet(request.toByteString()),
+                1);
+        if (found != null) {
+            revisions.put(key, found.getInstance().getModifiedRevision());
+        }
+    }
+
+    private void discover(InstanceKey key) {
+        InstanceFilter filter = random.nextInt(3) > 0
+                ? InstanceFilter.INSTANCE_FILTER_ALL
+                : random.nextBoolean() ? InstanceFilter.INSTANCE_FILTER_ALIVE : InstanceFilter.INSTANCE_FILTER_HEALTHY;
+        DiscoverRequest request = DiscoverRequest.newBuilder()
+                .setService(key.getService())
+                .setFilter(filter)
+                .setWithoutLeaseState(random.nextBoolean())
+                .setRead(randomReadOptions())
+                .build();
+        perform(
+                DiscoveryServiceGrpc.getDiscoverMethod(),
+                request,
+                response -> response.getHeader(),
+                Operation.newBuilder().setDiscover(request.toByteString()),
+                1);
+    }
+
+    private void list() {
+        ListServicesRequest request = ListServicesRequest.newBuilder()
+                .setPageSize(1_000)
+                .setRead(randomReadOptions())
+                .build();
+        perform(
+                DiscoveryServiceGrpc.getListServicesMethod(),
+                request,
+                response -> response.getHeader(),
+                Operation.newBuilder().setList(request.toByteString()),
+                1);
+    }
+
+    private ReadOptions randomReadOptions() {
+        ReadOptions.Builder read = ReadOptions.newBuilder();
+        switch (random.nextInt(8)) {
+            case 0 -> read.setConsistency(Consistency.CONSISTENCY_AT_LEAST).setMinRevision(revision);
+            case 1 -> read.setConsistency(Consistency.CONSISTENCY_LOCAL);
+            case 2 -> read.setConsistency(Consistency.CONSISTENCY_LOCAL).setMaxAgeMillis(500 + random.nextInt(2_000));
+            default -> {} // linearizable
+        }
+        return read.build();
+    }
+
+    private RequestId nextId() {
+        sequence++;
+        return RequestId.newBuilder()
+                .setClientId(id)
+                .setSequence(sequence)
+                .setLowestUnanswered(sequence)
+                .setIssuedAtMillis(registryTimeMillis)
+                .build();
+    }
+
+    /** Sends a request with retries and records its outcome. Returns the response, or null if the request did not succeed. */
+    private <Q extends Message, R extends Message> @Nullable R perform(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            Function<R, ResponseHeader> header,
+            Operation.Builder operation,
+            int maxAttempts) {
+        boolean isWrite =
+                method.getServiceName() != null && method.getServiceName().equals(RegistrationServiceGrpc.SERVICE_NAME);
+        boolean indeterminate = false;
+        operation.setClient(number).setCallNanos(history.nanos());
+        for (int attempt = 1; ; attempt++) {
+            SingleNodeClient node = nodes.get(random.nextInt(nodes.size()));
+            operation.setNode(node.node()).setAttempts(attempt);
+            try {
+                R response = node.call(method, request, random.nextInt(3) == 0 ? LONG_DEADLINE : SHORT_DEADLINE)
+                        .join();
+                registryTimeMillis =
+                        Math.max(registryTimeMillis, header.apply(response).getRegistryTimeMillis());
+                revision = Math.max(revision, header.apply(response).getRevision());
+                history.succeeded(operation, header.apply(response), response);
+                return response;
+            } catch (CompletionException failure) {
+                String reason = SingleNodeClient.reasonOf(failure);
+                operation.setReason(reason);
+                if (isDefiniteRejection(reason, SingleNodeClient.detailsOf(failure), indeterminate)) {
+                    history.rejected(operation, SingleNodeClient.detailsOf(failure));
+                    return null;
+                }
+                history.failed(isWrite ? "write" : "read", reason);
+                indeterminate |= !isWrite || !SingleNodeClient.isNotApplied(failure);
+                if (attempt == maxAttempts || stopping || random.nextInt(4) == 0) {
+                    history.completed(operation.setOutcome(
+                            indeterminate ? Outcome.OUTCOME_INDETERMINATE : Outcome.OUTCOME_NOT_APPLIED));
+                    return null;
+                }
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    /**
+     * Returns true if an error is a definite rejection by the state machine, which carries a log index. A transient rejection only counts
+     * if no earlier attempt may still be applied.
+     */
+    private static boolean isDefiniteRejection(String reason, Map<String, String> details, boolean indeterminate) {
+        return details.containsKey("log_index")
+                && !reason.equals("REQUEST_TOO_OLD")
+                && (!indeterminate || !TRANSIENT_REJECTIONS.contains(reason));
+    }
+}

@@ -1,5 +1,0 @@
-/** Benchmark of watch fan-out: the cost and notification latency of many watches of one service on one node. */
-@NullMarked
-package io.serviceregistry.bench.watch;
-
-import org.jspecify.annotations.NullMarked;

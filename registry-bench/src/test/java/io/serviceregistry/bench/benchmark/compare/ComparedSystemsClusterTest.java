@@ -1,0 +1,122 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.grpc.ManagedChannel;
+import io.serviceregistry.bench.etcd.KVGrpc;
+import io.serviceregistry.bench.etcd.RangeRequest;
+import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstancePreloader;
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadPhases;
+import io.serviceregistry.bench.load.LoadResult;
+import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.bench.load.OpenLoopDriver;
+import io.serviceregistry.bench.load.Workload;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that the loads do equivalent work on the compared systems: each system stores the registrations that its load counted. */
+class ComparedSystemsClusterTest {
+    /** At 400 calls per second, these phases schedule 100 calls, 80 of them in the measurement period, regardless of latency. */
+    private static final LoadPhases SHORT = LoadPhases.ofSeconds(0.05, 0.2);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void etcdStoresTheCountedRegistrations() {
+        if (!Files.isExecutable(EtcdCluster.DEBIAN_PROGRAM)) {
+            System.err.println("SKIPPED: the etcd load test needs " + EtcdCluster.DEBIAN_PROGRAM
+                    + ", which Debian's package etcd-server installs");
+        }
+        assumeTrue(Files.isExecutable(EtcdCluster.DEBIAN_PROGRAM), "no etcd: Debian's package is etcd-server");
+        try (EtcdCluster etcd = new EtcdCluster(directory, EtcdCluster.DEBIAN_PROGRAM)) {
+            etcd.startAll();
+            assertThat(etcd.ids()).contains(new ClusterPoller(etcd).leader());
+            try (LoadTarget target = etcd.target(1)) {
+                registrationsAreKeysWithLeases(etcd, target);
+                renewalsAndReadsSucceed(target);
+            }
+        }
+    }
+
+    @Test
+    void consulReturnsTheRegisteredInstances() {
+        Path program = ConsulApiCluster.onPath();
+        assumeTrue(Files.isExecutable(program), "consul is not on the PATH: conda-forge has the package");
+        try (ConsulApiCluster consul = ConsulApiCluster.start(directory, program)) {
+            lookupsFindTheInstancesOnceAfterReplacement(consul);
+        }
+    }
+
+    @Test
+    void nodesFromTheLauncherAcceptTheLoadForConsul() {
+        Path checkout = Path.of("..").toAbsolutePath();
+        Path launcher = checkout.resolve("registry-node/bin/registry-node");
+        assertThat(LaunchedRegistryCluster.prepareClassArchive(launcher)).isTrue();
+        try (LaunchedRegistryCluster registry = new LaunchedRegistryCluster(
+                directory, checkout, List.of(launcher.toString()), ConsulBenchmark.SETTINGS)) {
+            registry.startAll();
+
+            lookupsFindTheInstancesOnceAfterReplacement(ConsulApiCluster.of(registry));
+        }
+    }
+
+    /** Registers each instance twice and checks for duplicates: a lookup fails unless it returns exactly ten instances. */
+    private static void lookupsFindTheInstancesOnceAfterReplacement(ConsulApiCluster servers) {
+        servers.awaitReady();
+        try (LoadTarget target = servers.target(1)) {
+            InstanceNames names = new InstanceNames("read", 30);
+            InstancePreloader.register(target, names, 30);
+            InstancePreloader.register(target, names, 30);
+
+            LoadResult result = hundredCalls(Workload.DISCOVER.callers(target, size(8), names, new long[0]));
+
+            assertThat(result.errors()).isEmpty();
+        }
+    }
+
+    private static void registrationsAreKeysWithLeases(EtcdCluster etcd, LoadTarget target) {
+        InstanceNames names = new InstanceNames("register");
+        LoadResult result = hundredCalls(Workload.REGISTER.callers(target, size(8), names, new long[0]));
+        ManagedChannel channel = ClusterPoller.channel(etcd.addresses().get(0));
+        try {
+            RangeRequest all = EtcdLoadTarget.all().setCountOnly(true).build();
+            // On an overloaded machine a call may fail, and its outcome is then unknown.
+            assertThat(KVGrpc.newBlockingStub(channel).range(all).getCount())
+                    .isBetween(result.acknowledged(), result.acknowledged() + result.failures());
+            RangeRequest first = EtcdLoadTarget.instancesOf(names.service(0)).build();
+            assertThat(KVGrpc.newBlockingStub(channel).range(first).getKvsList())
+                    .isNotEmpty()
+                    .allSatisfy(key -> assertThat(key.getLease()).isNotZero());
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static void renewalsAndReadsSucceed(LoadTarget target) {
+        InstanceNames names = new InstanceNames("read");
+        long[] leases = InstancePreloader.register(target, names, Workload.MIXED.initialInstances(size(8)));
+        List<LoadCaller> callers = Workload.MIXED.callers(target, size(8), names, leases);
+
+        LoadResult result = hundredCalls(callers);
+
+        assertThat(result.errors()).isEmpty();
+    }
+
+    private static LoadResult hundredCalls(List<LoadCaller> callers) {
+        LoadResult result = OpenLoopDriver.run(callers, 400, SHORT);
+        assertThat(result.calls()).isPositive().isBetween(80 - result.failures(), 80L);
+        return result;
+    }
+
+    private static Workload.Size size(int callers) {
+        return new Workload.Size(callers, 4, 1, 3, ReadMode.LINEARIZABLE, 1);
+    }
+}

@@ -1,0 +1,87 @@
+package io.serviceregistry.bench.benchmark.visibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.bench.cluster.ClusterRoles.Node;
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.report.LatencyHistogram;
+import io.serviceregistry.bench.report.RunEnvironment;
+import io.serviceregistry.node.testkit.ReleasedNames;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class VisibilityReportTest {
+    private static final LatencyHistogram.Summary ACKNOWLEDGED =
+            new LatencyHistogram.Summary("acknowledged", 100, 1.5, 7.25, 12);
+    private static final LatencyHistogram.Summary NONE = new LatencyHistogram.Summary("told", 0, 0, 0, 0);
+
+    private final VisibilityErrors errors = new VisibilityErrors();
+
+    @Test
+    void printsATableForEachPhase() {
+        assertThat(report(List.of(NONE)).text()).isEqualTo("""
+                from the call of Register  times  p50 ms   p99   max
+                acknowledged                 100    1.50  7.25  12.0
+
+                from the end of the lease  times  p50 ms  p99  max
+                told                           0       -    -    -
+                """);
+    }
+
+    @Test
+    void omitsTheTableOfASkippedPhase() {
+        assertThat(report(List.of()).text()).doesNotContain("lease");
+    }
+
+    @Test
+    void violationIsReportedAndFailsTheRun() {
+        assertThat(report(List.of()).exitCode()).isZero();
+
+        errors.addViolation("Linearizable", "a read did not show i-7");
+
+        assertThat(report(List.of()).exitCode()).isEqualTo(1);
+        assertThat(report(List.of()).text()).endsWith("VIOLATED Linearizable: a read did not show i-7\n");
+    }
+
+    @Test
+    void failedCallIsCountedButIsNotAViolation() {
+        errors.addFailure("OVERLOADED");
+        errors.addFailure("OVERLOADED");
+
+        assertThat(report(List.of()).exitCode()).isZero();
+        assertThat(report(List.of()).text()).endsWith("  2 x OVERLOADED\n");
+    }
+
+    @Test
+    void missingEventViolatesReliableUnlessTheWatchWasClosed() {
+        List<Node> nodes = List.of(new Node("n1", "host:1", true), new Node("n2", "host:2", false));
+        WatchEventTracker joined = new WatchEventTracker(
+                "joined", List.of(new LatencyHistogram("n1"), new LatencyHistogram("n2")), errors);
+        joined.expect("i-1", 0, true);
+
+        VisibilityBenchmark.reportMissingEvents(nodes, joined, Map.of(1, "UNAVAILABLE"), errors);
+
+        assertThat(errors.violations())
+                .containsExactly(new Violation("Reliable", "the watch on n1 did not tell of i-1"));
+        assertThat(errors.failures()).containsExactly(Map.entry("WATCH_ENDED_UNAVAILABLE", 1L));
+    }
+
+    @Test
+    void everyReleasedKeyOfTheJsonIsWritten() throws Exception {
+        errors.addViolation("Linearizable", "a read did not show i-7");
+        errors.addFailure("OVERLOADED");
+        RunEnvironment environment = new RunEnvironment("today", "abc", 2, 0.5, "Linux", "17", "ext4");
+        SortedSet<String> today = new TreeSet<>();
+        ReleasedNames.addKeys(
+                "visible: ", new ObjectMapper().readTree(report(List.of(NONE)).json(environment)), today);
+        ReleasedNames.assertKept("json-of-visible.txt", today);
+    }
+
+    private VisibilityReport report(List<LatencyHistogram.Summary> expiries) {
+        return new VisibilityReport(List.of(ACKNOWLEDGED), expiries, errors.violations(), errors.failures(), true);
+    }
+}

@@ -1,0 +1,163 @@
+package io.serviceregistry.bench.robustness.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.harness.FaultSchedule;
+import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
+import io.serviceregistry.bench.robustness.harness.RobustnessReport;
+import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
+import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
+import io.serviceregistry.node.boot.PlantedBugMain;
+import io.serviceregistry.node.testkit.InjectedBugReport;
+import io.serviceregistry.testkit.NodeJvmCommand;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that the robustness scenarios detect bugs, by running them against nodes with one planted bug each. The runs take minutes, so they
+ * need {@code -Dcluster -Dgroups=planted-faults}, as in {@code .ci/run long-planted}.
+ */
+@Tag("planted-faults")
+class PlantedFaultsClusterTest {
+    private static final long SEED = Long.getLong("seed", 3);
+    private static final NodeJvmCommand CORRECT = NodeJvmCommand.forTests();
+    private static final InjectedBugReport FOUND = new InjectedBugReport("three real nodes");
+    private static final int MANY_LATE = 300; // so that some renew just after the leader dies
+    private static final int CUTS = 12;
+    private static final int DAMAGED_FILES = 15; // five chances to detect the bug; the run stops at the first
+
+    /** Disables the grace period, and delays elections until followers have dropped their buffered renewals, which takes one second. */
+    private static final String NO_GRACE = """
+        lease:
+          grace: 0ms
+        raft:
+          election-timeout-min: 1100ms
+          election-timeout-max: 1650ms
+        """;
+
+    @TempDir
+    private Path directory;
+
+    /**
+     * Uses partitions, during which two nodes briefly act as leader and the old one treats its commit index as confirmed. Ninety pauses did
+     * not expose the bug under this load: a resumed leader first processes the queued responses to its last appends and commits, after
+     * which its read index is no longer confirmed.
+     */
+    @Test
+    void detectsStaleReadsFromTheRatisReadIndex() {
+        assumeThat(NetworkNamespaces.unavailableReason())
+                .as("SKIPPED: isolations need network namespaces")
+                .isEmpty();
+        assertDetected(
+                "linearizable reads are confirmed by Ratis' own read index",
+                "Linearizable",
+                plan("RATIS_READS").withFaults(0, 0, 40));
+    }
+
+    @Test
+    void detectsAMissingGracePeriod() {
+        assertDetected(
+                "a new leader grants no grace period",
+                "NoEarlyExpiry",
+                plan(CORRECT).withFaults(15, 15, 0).withLateRenewed(MANY_LATE).withSettings(NO_GRACE));
+    }
+
+    @Test
+    void detectsAMissingProposerTermCheck() {
+        assertDetected(
+                "the term of a proposer is not checked",
+                "NoEarlyExpiry",
+                plan("NO_TERM_CHECK").withFaults(2, 3, 0));
+    }
+
+    @Test
+    void detectsLostUpdates() {
+        assertDetected(
+                "the expected revision of a registration is ignored",
+                "AckedMeansDurable",
+                plan("UNCONDITIONAL_REGISTRATIONS").withHttpWriters().withFaults(1, 0, 0));
+    }
+
+    @Test
+    void termCheckMakesDelayedProposalsHarmless() {
+        long startedNanos = System.nanoTime();
+        assertThat(violations(plan("HELD_BACK_DECISIONS").withFaults(2, 3, 0))).isEmpty();
+        found("none, but decisions of an old term reach the log in the next", "nothing", startedNanos);
+    }
+
+    @AfterAll
+    static void writeReport() {
+        FOUND.write();
+    }
+
+    private static void assertDetected(String planted, String promise, RobustnessPlan plan) {
+        long startedNanos = System.nanoTime();
+        // Other checkers may report the same bug under other guarantees, so additional violations are allowed.
+        assertThat(violations(plan)).extracting(Violation::promise).contains(promise);
+        found(planted, promise, startedNanos);
+    }
+
+    private static void found(String planted, String promise, long startedNanos) {
+        FOUND.addRow(planted, promise, "seed " + SEED + ", " + InjectedBugReport.secondsSince(startedNanos));
+    }
+
+    /** A power cut of all nodes loses acknowledged writes that no node has fsynced. */
+    @Test
+    void detectsAcknowledgementsBeforeFsync() {
+        assumeThat(PowerLossDisks.unavailableReason())
+                .as("SKIPPED: power cuts need loop devices")
+                .isEmpty();
+        long startedNanos = System.nanoTime();
+        RobustnessReport report = PowerLossScenario.run(plan("LATE_FORCES"), CUTS, System.out::println);
+        System.out.println(report.text());
+        assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
+        String promises =
+                report.violations().stream().map(Violation::promise).distinct().collect(Collectors.joining(", "));
+        found("entries are acknowledged before their fsync", promises, startedNanos);
+    }
+
+    /** Without the voting fence, a node with a corrupted log helps to elect a leader that lacks acknowledged writes. */
+    @Test
+    void detectsAMissingVotingFence() {
+        long startNanos = System.nanoTime();
+        RobustnessReport report =
+                FileCorruptionScenario.run(plan("NO_VOTING_FENCE"), DAMAGED_FILES, System.out::println);
+        System.out.println(report.text());
+        assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
+        found("a node that has lost log entries votes", "AckedMeansDurable", startNanos);
+    }
+
+    private RobustnessPlan plan(String planted) {
+        return plan(CORRECT.plusFlags(List.of("-Dplanted=" + planted))
+                .withMain(PlantedBugMain.class.getName(), testCode()));
+    }
+
+    private RobustnessPlan plan(NodeJvmCommand java) {
+        return RobustnessPlan.of(SEED, java, directory).stoppingAtFirst();
+    }
+
+    /** Returns the location of the node's test classes, which is a directory or a jar depending on the build. */
+    private static Path testCode() {
+        return new File(PlantedBugMain.class
+                        .getProtectionDomain()
+                        .getCodeSource()
+                        .getLocation()
+                        .getPath())
+                .toPath();
+    }
+
+    private static List<Violation> violations(RobustnessPlan plan) {
+        System.out.println("seed " + SEED);
+        RobustnessReport report = FaultScheduleRunner.run(plan, FaultSchedule.leader(plan), System.out::println);
+        System.out.println(report.text());
+        return report.violations();
+    }
+}

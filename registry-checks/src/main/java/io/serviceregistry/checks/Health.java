@@ -1,8 +1,0 @@
-package io.serviceregistry.checks;
-
-/** The status of a probe or health check, ordered from best to worst. */
-public enum Health {
-    PASSING,
-    WARNING,
-    CRITICAL
-}

@@ -1,0 +1,94 @@
+package io.serviceregistry.checks;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs thousands of health checks on one thread, with non-blocking I/O. Thread-safe.
+ *
+ * <p>Each probe opens its own connection, so a service that accepts no new connections fails. Check output never quotes the service's
+ * response and is the same for the same outcome, so a check cannot be used to read data that only the checker can reach.
+ */
+public final class HealthCheckEngine implements AutoCloseable {
+    /** Maximum number of concurrent probes, each using a socket. Further probes are queued, and their timeout starts when they run. */
+    public static final int MAX_CONCURRENT_PROBES = 2_048;
+
+    private final EventLoopGroup loops;
+    private final ProbeHostResolver resolver;
+    private final ProbeConnector connector;
+    private final ProbeScheduler scheduler;
+
+    /** Creates an engine with daemon threads whose names start with {@code name}. */
+    public HealthCheckEngine(String name, AddressFilter rule) {
+        this(name, rule, MAX_CONCURRENT_PROBES);
+    }
+
+    /** Creates an engine with a custom limit on concurrent probes, for a process that has few sockets to spare. */
+    @SuppressWarnings("deprecation") // a node embedded in Spring Boot 3 runs on Netty 4.1
+    public HealthCheckEngine(String name, AddressFilter rule, int maxConcurrent) {
+        // Timers run on the I/O thread, so a stall that delays a response also delays its timeout.
+        loops = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
+        resolver = new ProbeHostResolver(new DefaultThreadFactory(name + "-names", true), InetAddress::getAllByName);
+        connector = new ProbeConnector(loops, resolver, rule);
+        scheduler = new ProbeScheduler(loops.next(), System::nanoTime, new SplittableRandom(), maxConcurrent);
+    }
+
+    /** Returns a prober that passes if the port accepts a TCP connection. It sends nothing, not even a TLS handshake. */
+    public HealthProber tcp(ProbeTarget target) {
+        return connector.prober(target, (channel, result) -> result.complete(ProbeResult.passing("connected")));
+    }
+
+    /** Returns a prober that sends an HTTP/1.1 request. The address filter also applies to the target of each redirect. */
+    public HealthProber http(ProbeTarget target, HttpProbeSpec request) {
+        return connector.prober(target, HttpProbe.protocol(new HttpHop(target, request, 0), connector.redirects()));
+    }
+
+    /** Returns a prober that passes if {@code grpc.health.v1.Health} reports SERVING. An empty service name means the whole server. */
+    public HealthProber grpc(ProbeTarget target, String service) {
+        return grpc(target, service, Map.of());
+    }
+
+    /** Returns a gRPC health prober that sends the given metadata. A {@code Host} entry replaces the authority. */
+    public HealthProber grpc(ProbeTarget target, String service, Map<String, String> headers) {
+        return connector.prober(
+                target, (channel, result) -> new GrpcProbe(service, headers, result).start(channel, target));
+    }
+
+    /**
+     * Starts a periodic health check. The first probe runs immediately, or within one interval if many checks start together.
+     *
+     * @param initial the status until enough consecutive probes change it
+     * @param listener receives <b>every</b> result that has met its threshold, even if the status is unchanged. Called on the probe thread,
+     *     so it must not block
+     */
+    public PeriodicHealthCheck start(
+            HealthProber prober, ProbeSchedule schedule, ProbeStatus initial, Consumer<ProbeResult> listener) {
+        return PeriodicHealthCheck.start(scheduler, prober, schedule, initial, listener);
+    }
+
+    /**
+     * Runs a single probe. The future fails only if local resources prevented the attempt. Cancelling it aborts the probe.
+     *
+     * @param last the previous result, if known; a probe that timed out last time has lower priority
+     */
+    public CompletableFuture<ProbeResult> once(HealthProber prober, Duration timeout, @Nullable ProbeResult last) {
+        return scheduler.probe(prober, timeout, last);
+    }
+
+    /** Stops all health checks and cancels their probes, without waiting for termination. */
+    @Override
+    public void close() {
+        scheduler.close();
+        resolver.close();
+        var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,26 @@
+package io.serviceregistry.checks;
+
+/**
+ * The server that a probe connects to.
+ *
+ * @param host an IP address (IPv6 without brackets), or a host name, whose addresses the JVM caches for 30 seconds
+ * @param skipVerify true to accept any TLS certificate; otherwise it must match the host and be trusted by the JVM's trust store
+ */
+public record ProbeTarget(String host, int port, boolean tls, boolean skipVerify) {
+    static int defaultPort(boolean tls) {
+        return tls ? 443 : 80;
+    }
+
+    String authority() {
+        return bracketed() + ':' + port;
+    }
+
+    /** Returns the {@code Host} header, without a default port: a server that enforces its canonical name would redirect forever. */
+    String hostHeader() {
+        return port == defaultPort(tls) ? bracketed() : authority();
+    }
+
+    private String bracketed() {
+        return host.contains(":") ? '[' + host + ']' : host;
+    }
+}

@@ -1,0 +1,449 @@
+package io.serviceregistry.checks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests TCP, HTTP and gRPC probes against servers that the test starts. */
+class HealthCheckEngineTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final String OK = "HTTP/1.1 200 OK\r\n\r\n";
+
+    private static X509Bundle root;
+    private static Properties propertiesBefore;
+
+    private final HealthCheckEngine engine = new HealthCheckEngine("checks", AddressFilter.ALLOW_ALL);
+    private final List<String> request = new ArrayList<>();
+    private ServerSocket server;
+
+    /**
+     * Adds a root CA to the JVM's trust store, as an operator would. Probes load it only once, and no other test in this module does so
+     * first.
+     */
+    @BeforeAll
+    static void trustTestCa(@TempDir Path directory) throws Exception {
+        root = new CertificateBuilder()
+                .subject("CN=root")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        KeyStore roots = KeyStore.getInstance("JKS"); // JKS certificates are readable without the password
+        roots.load(null, null);
+        roots.setCertificateEntry("root", root.getCertificate());
+        Path file = directory.resolve("roots.jks");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            roots.store(out, "unused".toCharArray());
+        }
+        propertiesBefore = (Properties) System.getProperties().clone();
+        System.setProperty("javax.net.ssl.trustStore", file.toString());
+        System.clearProperty("javax.net.ssl.trustStorePassword");
+    }
+
+    @AfterAll
+    static void restoreTrustStore() {
+        System.setProperties(propertiesBefore);
+    }
+
+    @BeforeEach
+    void listen() throws IOException {
+        server = new ServerSocket(0, 8, LOOPBACK);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        engine.close();
+        server.close();
+    }
+
+    @Test
+    void tcpPassesOnlyIfThePortIsListening() throws IOException {
+        assertThat(probeOnce(engine.tcp(target()))).isEqualTo(ProbeResult.passing("connected"));
+        try (Socket notListening = new Socket(LOOPBACK, server.getLocalPort())) {
+            ProbeResult result = probeOnce(
+                    engine.tcp(new ProbeTarget(LOOPBACK.getHostAddress(), notListening.getLocalPort(), false, false)));
+            assertThat(result.health()).isEqualTo(ProbeStatus.CRITICAL);
+            assertThat(result.output()).startsWith("cannot connect to ");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200,PASSING", "204,PASSING", "300,CRITICAL", "429,WARNING", "503,CRITICAL"})
+    void mapsHttpStatusToHealth(int status, ProbeStatus health) throws IOException {
+        String rawResponse = "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 " + status + " X\r\nLocation: /other\r\n\r\n";
+        assertThat(probeWithResponses(HttpProbeSpec.get(""), rawResponse))
+                .isEqualTo(new ProbeResult(health, "HTTP " + status));
+    }
+
+    @Test
+    void usesTheConfiguredMethodPathHeadersAndStatuses() throws IOException {
+        var spec = new HttpProbeSpec("post", "a b\r\n?c=ä", Map.of("host", "shop"), List.of(401), "");
+        assertThat(probeWithResponses(spec, "HTTP/1.0 401 X\r\n\r\n")).isEqualTo(ProbeResult.passing("HTTP 401"));
+        assertThat(request)
+                .startsWith("POST /a%20b%0D%0A?c=%C3%A4 HTTP/1.1")
+                .contains("host: shop", "Content-Length: 0");
+        assertThat(probeWithResponses(spec, OK)).isEqualTo(ProbeResult.critical("HTTP 200"));
+    }
+
+    @Test
+    void textIsFoundAcrossChunksAndOnlyInTheFirstMegabyte() throws IOException {
+        var spec = new HttpProbeSpec("", "", Map.of(), List.of(), "grün");
+        assertThat(probeWithResponses(
+                        spec, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\ngr\r\n3\r\nün\r\n0\r\n\r\n"))
+                .isEqualTo(ProbeResult.passing("HTTP 200"));
+        assertThat(probeWithResponses(spec, OK + "x".repeat(2 * HttpProbe.MAX_BODY_BYTES) + "grün"))
+                .isEqualTo(ProbeResult.critical("HTTP 200 without the expected text"));
+    }
+
+    @Test
+    void anInvalidResponseIsCriticalAndNotQuoted() throws IOException {
+        assertThat(probeWithResponses(HttpProbeSpec.get(""), "220 secret mail ready\r\n"))
+                .isEqualTo(ProbeResult.critical("answers in another protocol"));
+        assertThat(probeWithResponses(HttpProbeSpec.get(""), "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n"))
+                .isEqualTo(ProbeResult.critical("closed without an answer"));
+    }
+
+    /** Each of these responses passes in Consul 1.7.3. A vertical bar stands for CRLF. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "HTTP/1.1 200 OK\nA: b\n\nhi",
+                "HTTP/1.1   200||",
+                "HTTP/2.0 200 OK||",
+                "HTTP/1.1 200 OK|My Header: x|A : x|: x|B: \0| folded||",
+                "HTTP/1.1 200 OK|Content-Length: 9||half",
+                "HTTP/1.1 200 OK|Content-Length: 1||longer",
+                "HTTP/1.1 200 OK|Content-Length: 2|Content-Length: +2||hi",
+                "HTTP/1.1 200 OK|Content-Length:||hi",
+                "HTTP/1.1 200 OK|Transfer-Encoding: chunked||hello|",
+                "HTTP/1.1 200 OK|Transfer-Encoding: chunked|Content-Length: 2||2\nhi\n",
+                "HTTP/1.1 200 OK|A: LONG||"
+            })
+    void sloppyResponsesPassAsInConsul(String response) throws IOException {
+        assertThat(probeWithResponses(
+                        HttpProbeSpec.get(""), response.replace("|", "\r\n").replace("LONG", "x".repeat(200_000))))
+                .isEqualTo(ProbeResult.passing("HTTP 200"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"hello", "Content-Length: x", "Content-Length: 2\r\nContent-Length: 3"})
+    void headersThatConsulRejectsAreCritical(String headers) throws IOException {
+        assertThat(probeWithResponses(HttpProbeSpec.get(""), "HTTP/1.1 200 OK\r\n" + headers + "\r\n\r\nhi"))
+                .isEqualTo(ProbeResult.critical("answers in another protocol"));
+    }
+
+    @Test
+    void aResetAfterTheHeadersDoesNotChangeTheResult() throws IOException {
+        var probe = (ProbeFuture) engine.http(target(), HttpProbeSpec.get("")).probe();
+        try (Socket connection = accept()) {
+            connection.setSoLinger(true, 0);
+            connection.getOutputStream().write(OK.getBytes(UTF_8));
+            while (probe.findResultOnTimeout().isEmpty() && !probe.isDone()) {
+                Thread.yield();
+            }
+        }
+        assertThat(probe.join()).isEqualTo(ProbeResult.passing("HTTP 200"));
+    }
+
+    @Test
+    void aBodyThatNeverEndsFailsOnlyACheckThatWaitsForText() {
+        assertThat(afterHeaders(HttpProbeSpec.get("")).findResultOnTimeout()).contains(ProbeResult.passing("HTTP 200"));
+        ProbeFuture waiting = afterHeaders(new HttpProbeSpec("", "", Map.of(), List.of(), "UP"));
+        assertThat(waiting.findResultOnTimeout()).isEmpty();
+        assertThat(waiting.progressText()).isEqualTo("HTTP 200, without an end");
+    }
+
+    @Test
+    void redirectsAreFollowedAndCredentialsStayWithTheirServer() throws IOException {
+        var spec = new HttpProbeSpec("POST", "/a/b?c", Map.of("Authorization", "s", "Host", "shop"), List.of(), "");
+        String other = "http://localhost:" + server.getLocalPort();
+        assertThat(probeWithResponses(spec, redirect(307, "?d"), redirect(302, "../e f/#g"), redirect(308, other), OK))
+                .isEqualTo(ProbeResult.passing("HTTP 200"));
+        assertThat(request)
+                .filteredOn(line -> line.matches("(GET|POST|Host|Authorization).*"))
+                .map(line -> line.replace(" HTTP/1.1", ""))
+                .containsSubsequence("POST /a/b?c", "POST /a/b?d", "GET /e%20f/", "GET /")
+                .endsWith("GET /", "Host: localhost:" + server.getLocalPort())
+                .filteredOn(line -> line.equals("Authorization: s") || line.equals("Host: shop"))
+                .hasSize(6);
+    }
+
+    @Test
+    void aRedirectIsCriticalIfItLoopsOrLeadsNowhere() throws IOException {
+        String[] loop = Collections.nCopies(HttpHop.MAX_REDIRECTS + 1, redirect(302, "/"))
+                .toArray(String[]::new);
+        assertThat(probeWithResponses(HttpProbeSpec.get(""), loop))
+                .isEqualTo(ProbeResult.critical("HTTP 302 after 9 redirects"));
+        for (String location : List.of("", "ftp://localhost/", "http://localhost:99999/", "http:///a")) {
+            assertThat(probeWithResponses(HttpProbeSpec.get(""), redirect(301, location)))
+                    .isEqualTo(ProbeResult.critical("HTTP 301 without a valid Location"));
+        }
+    }
+
+    @Test
+    void listedStatusesApplyToTheFirstResponse() throws IOException {
+        assertThat(probeWithResponses(new HttpProbeSpec("", "", Map.of(), List.of(302), ""), redirect(302, "/")))
+                .isEqualTo(ProbeResult.passing("HTTP 302"));
+        var direct = new HttpProbeSpec("", "", Map.of(), HttpProbeSpec.SUCCESSFUL, "");
+        assertThat(probeWithResponses(direct, redirect(302, "/"))).isEqualTo(ProbeResult.critical("HTTP 302"));
+        assertThat(direct.healthOf(429)).isEqualTo(ProbeStatus.WARNING);
+    }
+
+    @Test
+    void theAddressFilterAppliesToEachRedirect() throws IOException {
+        try (ServerSocket forbidden = new ServerSocket(0, 8, LOOPBACK);
+                HealthCheckEngine strict = new HealthCheckEngine(
+                        "strict",
+                        address -> Optional.of("not probed")
+                                .filter(why -> address.getPort() == forbidden.getLocalPort()))) {
+            var result = strict.once(strict.http(target(), HttpProbeSpec.get("")), TIMEOUT, null);
+            respond(redirect(302, "/next"));
+            respond(redirect(302, "//localhost:" + forbidden.getLocalPort()));
+            assertThat(result.join()).isEqualTo(ProbeResult.critical("redirect not probed"));
+        }
+    }
+
+    @Test
+    void aCancelledProbeClosesItsConnection() throws IOException {
+        for (HealthProber prober : List.of(engine.http(target(), HttpProbeSpec.get("")), engine.grpc(target(), ""))) {
+            CompletableFuture<ProbeResult> result = engine.once(prober, TIMEOUT.multipliedBy(2), null);
+            try (Socket connection = accept()) {
+                assertThat(connection.getInputStream().read()).isPositive();
+                result.cancel(false);
+                assertThat(connection.getInputStream().readAllBytes()).isNotEmpty();
+            }
+        }
+    }
+
+    @Test
+    void theAddressFilterChecksTheResolvedAddress() {
+        AddressFilter rule =
+                address -> Optional.of("loopback: " + address.getAddress().isLoopbackAddress());
+        try (HealthCheckEngine strict = new HealthCheckEngine("strict", rule)) {
+            assertThat(probeOnce(strict.tcp(new ProbeTarget("localhost", server.getLocalPort(), false, false))))
+                    .isEqualTo(ProbeResult.critical("loopback: true"));
+        }
+    }
+
+    @Test
+    void reusesTheLastAddressesIfALookupFailsOrIsSlow() throws Exception {
+        AtomicInteger lookupCount = new AtomicInteger();
+        CompletableFuture<InetAddress[]> slow = new CompletableFuture<>();
+        ProbeHostResolver lookups = new ProbeHostResolver(Thread::new, name -> switch (lookupCount.incrementAndGet()) {
+            case 1 -> new InetAddress[] {LOOPBACK};
+            case 2 -> throw new UnknownHostException(name);
+            default -> slow.join();
+        });
+        try {
+            ProbeHostResolver.Host host = lookups.host("web");
+            while (lookupCount.get() < 3) {
+                assertThat(host.addresses().get(1, TimeUnit.MINUTES)).containsExactly(LOOPBACK);
+            }
+        } finally {
+            slow.cancel(false);
+            lookups.close();
+        }
+    }
+
+    @Test
+    void httpsHonorsSkipVerifyAndSendsTheHostHeaderAsSni() throws Exception {
+        listenWith(selfSigned());
+        assertThat(probeWithResponses(target(server.getLocalPort(), true, true), HttpProbeSpec.get(""), OK))
+                .isEqualTo(ProbeResult.passing("HTTP 200"));
+        assertThat(probeWithResponses(target(server.getLocalPort(), true, false), HttpProbeSpec.get(""), OK)
+                        .output())
+                .startsWith("TLS: the certificate is not trusted");
+
+        var named = new HttpProbeSpec("", "", Map.of("host", "shop:443"), List.of(), "");
+        var unused = engine.once(engine.http(target(server.getLocalPort(), true, true), named), TIMEOUT, null);
+        try (SSLSocket connection = (SSLSocket) accept()) {
+            assertThat(((ExtendedSSLSession) connection.getSession()).getRequestedServerNames())
+                    .containsExactly(new SNIHostName("shop"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shop,1,HTTP 200",
+        "other,1,TLS: the certificate is for another host",
+        "shop,-1,TLS: the certificate has expired"
+    })
+    void httpsVerifiesHostNameAndExpiryOfATrustedCertificate(String host, int weeksLeft, String output)
+            throws Exception {
+        Instant end = root.getCertificate().getNotBefore().toInstant().plus(Duration.ofDays(weeksLeft * 7L));
+        listenWith(new CertificateBuilder()
+                .subject("CN=service")
+                .addSanDnsName("shop")
+                .notBefore(end.minus(Duration.ofDays(30)))
+                .notAfter(end)
+                .buildIssuedBy(root)
+                .toKeyManagerFactory());
+        var spec = new HttpProbeSpec("", "", Map.of("host", host), List.of(), "");
+        assertThat(probeWithResponses(target(server.getLocalPort(), true, false), spec, OK)
+                        .output())
+                .startsWith(output);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void grpcPassesWhileTheServiceIsServing(boolean tls) throws Exception {
+        HealthStatusManager health = new HealthStatusManager();
+        health.setStatus("payments", ServingStatus.NOT_SERVING);
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(LOOPBACK, 0));
+        if (tls) {
+            builder.sslContext(GrpcSslContexts.configure(SslContextBuilder.forServer(selfSigned()))
+                    .build());
+        }
+        AtomicReference<String> received = new AtomicReference<>("");
+        builder.intercept(new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                received.set(call.getAuthority() + ' ' + headers);
+                return next.startCall(call, headers);
+            }
+        });
+        Server grpc = builder.addService(health.getHealthService()).build().start();
+        try {
+            ProbeTarget target = target(grpc.getPort(), tls, true);
+            assertThat(probeOnce(engine.grpc(target, "", Map.of("X-Key", "k", "Host", "shop"))))
+                    .isEqualTo(ProbeResult.passing("gRPC SERVING"));
+            assertThat(received.get()).startsWith("shop ").contains("x-key=k");
+            assertThat(probeOnce(engine.grpc(target, "payments"))).isEqualTo(ProbeResult.critical("gRPC NOT_SERVING"));
+            assertThat(probeOnce(engine.grpc(target, "orders"))).isEqualTo(ProbeResult.critical("gRPC NOT_FOUND"));
+            if (tls) {
+                assertThat(probeOnce(engine.grpc(target(grpc.getPort(), true, false), ""))
+                                .output())
+                        .startsWith("TLS: the certificate");
+            }
+        } finally {
+            grpc.shutdownNow();
+        }
+    }
+
+    private void listenWith(KeyManagerFactory certificate) throws Exception {
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(certificate.getKeyManagers(), null, null);
+        server.close();
+        server = tls.getServerSocketFactory().createServerSocket(0, 8, LOOPBACK);
+    }
+
+    private static KeyManagerFactory selfSigned() throws Exception {
+        return new CertificateBuilder()
+                .subject("CN=other")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned()
+                .toKeyManagerFactory();
+    }
+
+    private ProbeTarget target() {
+        return target(server.getLocalPort(), false, false);
+    }
+
+    private static ProbeTarget target(int port, boolean tls, boolean skipVerify) {
+        return new ProbeTarget(LOOPBACK.getHostAddress(), port, tls, skipVerify);
+    }
+
+    private ProbeResult probeOnce(HealthProber prober) {
+        return engine.once(prober, TIMEOUT, null).join();
+    }
+
+    private static String redirect(int status, String location) {
+        return "HTTP/1.1 " + status + " X\r\nLocation: " + location + "\r\n\r\n";
+    }
+
+    private ProbeFuture afterHeaders(HttpProbeSpec spec) {
+        ProbeFuture result = new ProbeFuture();
+        EmbeddedChannel channel = new EmbeddedChannel();
+        HttpProbe.protocol(new HttpHop(target(), spec, 0), null).start(channel, result);
+        channel.writeInbound(Unpooled.copiedBuffer(OK, UTF_8));
+        channel.releaseOutbound();
+        return result;
+    }
+
+    private ProbeResult probeWithResponses(HttpProbeSpec spec, String... responses) throws IOException {
+        return probeWithResponses(target(), spec, responses);
+    }
+
+    private ProbeResult probeWithResponses(ProbeTarget target, HttpProbeSpec spec, String... responses)
+            throws IOException {
+        CompletableFuture<ProbeResult> result = engine.once(engine.http(target, spec), TIMEOUT, null);
+        for (String rawResponse : responses) {
+            respond(rawResponse);
+        }
+        return result.join();
+    }
+
+    private void respond(String rawResponse) throws IOException {
+        try (Socket connection = accept()) {
+            new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
+                    .lines()
+                    .takeWhile(line -> !line.isEmpty())
+                    .forEach(request::add);
+            connection.getOutputStream().write(rawResponse.getBytes(UTF_8));
+        } catch (SocketException | SSLException | UncheckedIOException ignored) {
+            // The probe closed the connection, and its result contains the reason.
+        }
+    }
+
+    private Socket accept() throws IOException {
+        server.setSoTimeout((int) TIMEOUT.toMillis());
+        Socket connection = server.accept();
+        connection.setSoTimeout((int) TIMEOUT.toMillis());
+        return connection;
+    }
+}

@@ -1,0 +1,107 @@
+package io.serviceregistry.cli.agent;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.client.Check;
+import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.InstanceKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+
+/** Persists the agent's state across a restart. Only the owner can read the file, because API entries may contain secret headers. */
+public final class AgentStateFile {
+    /** Maximum age of a saved state. Older check results and registrations may no longer describe the services. */
+    static final Duration MAX_AGE = Duration.ofMinutes(2);
+
+    private static final int FORMAT = 1;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Path file;
+
+    public AgentStateFile(Path file) {
+        this.file = file.toAbsolutePath();
+    }
+
+    /** Writes the agent's state, replacing the file atomically. */
+    public void save(List<SavedInstance> instances, Instant now) throws IOException {
+        ObjectNode json = JSON.createObjectNode().put("agent_state", FORMAT).put("saved_at_millis", now.toEpochMilli());
+        ArrayNode list = json.putArray("instances");
+        for (SavedInstance instance : instances) {
+            ObjectNode entry = list.addObject()
+                    .put("namespace", instance.key().namespace())
+                    .put("service", instance.key().service())
+                    .put("instance_id", instance.key().instanceId())
+                    .put("api_entry", instance.apiEntry())
+                    .put("drained", instance.drained());
+            instance.uris().forEach(entry.putArray("uris")::add);
+            ArrayNode checks = entry.putArray("checks");
+            instance.results()
+                    .forEach(check -> checks.addObject()
+                            .put("name", check.name())
+                            .put("status", check.status().name())
+                            .put("output", check.output()));
+        }
+        Path temporary = Files.createTempFile(Objects.requireNonNull(file.getParent()), ".", ".unfinished"); // mode 600
+        try {
+            Files.move(Files.write(temporary, JSON.writeValueAsBytes(json)), file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    /**
+     * Reads and deletes the file, so that a saved state is used only once. Returns an empty list if the file is missing or too old.
+     *
+     * @throws IOException if the file cannot be read or is not a state file, in which case it is not deleted
+     */
+    public List<SavedInstance> consume(Instant now) throws IOException {
+        if (!Files.exists(file)) {
+            return List.of();
+        }
+        JsonNode json;
+        List<SavedInstance> instances;
+        try {
+            json = JSON.readTree(Files.readAllBytes(file));
+            instances = json.path("instances")
+                    .valueStream()
+                    .map(AgentStateFile::instance)
+                    .toList();
+        } catch (JsonProcessingException | IllegalArgumentException e) {
+            throw new IOException("not a state file of an agent", e); // the parser's message quotes the file
+        }
+        if (json.path("agent_state").asInt() != FORMAT) {
+            throw new IOException("not a state file of this agent");
+        }
+        Files.delete(file);
+        Duration age = Duration.between(
+                Instant.ofEpochMilli(json.path("saved_at_millis").asLong()), now);
+        return age.abs().compareTo(MAX_AGE) <= 0 ? instances : List.of();
+    }
+
+    private static SavedInstance instance(JsonNode entry) {
+        return new SavedInstance(
+                new InstanceKey(
+                        entry.path("namespace").asText(),
+                        entry.path("service").asText(),
+                        entry.path("instance_id").asText()),
+                entry.path("api_entry").textValue(),
+                entry.path("drained").asBoolean(),
+                entry.path("uris").valueStream().map(JsonNode::asText).toList(),
+                entry.path("checks")
+                        .valueStream()
+                        .map(check -> new Check(
+                                check.path("name").asText(),
+                                CheckStatus.valueOf(check.path("status").asText()),
+                                check.path("output").asText()))
+                        .toList());
+    }
+}

@@ -1,0 +1,77 @@
+package io.serviceregistry.cli.agent;
+
+import io.serviceregistry.cli.agent.check.InstanceChecks;
+import io.serviceregistry.client.Check;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.Registration;
+import io.serviceregistry.client.ReportedStatus;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** One registration made by a {@link InstanceRegistrar}, with the instance spec that was last sent to the registry. */
+final class RegistrationAttempt {
+    /**
+     * Minimum interval between updates that change only the output of a health check. Otherwise an output that contains a time or a count
+     * would cause a write, and wake all watchers, at every probe.
+     */
+    private static final long OUTPUT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    final Registration registration;
+    final long startNanos;
+    private InstanceSpec lastSent;
+    /** The update in flight. Only one is sent at a time, because the client retains each until it completes and an outage may be long. */
+    private CompletableFuture<?> update = CompletableFuture.completedFuture(null);
+
+    private long lastSentNanos;
+
+    RegistrationAttempt(Registration registration, long nowNanos) {
+        this.registration = registration;
+        this.startNanos = nowNanos;
+        this.lastSent = registration.spec();
+        this.lastSentNanos = nowNanos;
+    }
+
+    /** Updates the checks, status, metadata and weight of the instance. The client sends only the fields that changed. */
+    void sendUpdate(InstanceSpec desired, long nowNanos) {
+        if (desired.equals(lastSent) || !update.isDone() || registration.state().isFinal()) {
+            return;
+        }
+        if (nowNanos - lastSentNanos >= OUTPUT_INTERVAL_NANOS
+                || !withoutOutputs(desired).equals(withoutOutputs(lastSent))) {
+            update = CompletableFuture.allOf(
+                    registration.updateChecks(desired.checks()),
+                    registration.updateStatus(desired.status()),
+                    registration.updateMetadata(desired.metadata()),
+                    registration.updateWeight(desired.weight()));
+            lastSent = desired;
+            lastSentNanos = nowNanos;
+        }
+    }
+
+    /** Returns true if the update that sets the status DRAINING has completed. */
+    boolean isDraining() {
+        return lastSent.status() == ReportedStatus.DRAINING && update.isDone();
+    }
+
+    boolean canUpdateTo(InstanceSpec desired) {
+        InstanceSpec registered = registration.spec();
+        return desired.endpoints().equals(registered.endpoints())
+                && desired.tags().equals(registered.tags())
+                && desired.zone().equals(registered.zone())
+                && desired.lease().equals(registered.lease());
+    }
+
+    /** Deregisters the instance by lease id, so that a newer registration of the same instance is not affected. */
+    CompletableFuture<Void> close() {
+        return registration.closeAsync();
+    }
+
+    /** Removes the check outputs for comparison. Keeps the "no result" output, so that a first result always counts as a change. */
+    private static InstanceSpec withoutOutputs(InstanceSpec spec) {
+        return spec.withChecks(spec.checks().stream()
+                .map(check -> check.output().equals(InstanceChecks.NO_RESULT)
+                        ? check
+                        : new Check(check.name(), check.status()))
+                .toList());
+    }
+}

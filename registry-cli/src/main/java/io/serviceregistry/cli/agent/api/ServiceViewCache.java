@@ -1,0 +1,156 @@
+package io.serviceregistry.cli.agent.api;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.output.json.InstanceJson;
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ViewChange;
+import io.serviceregistry.client.ViewListener;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.WatchState;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the agent's discovery requests from cached service views. The first request for a service opens one watch, which all later
+ * requests share. Confined to the API's event loop.
+ */
+final class ServiceViewCache {
+    /** Maximum number of cached views. Equals the connection limit, so a view without a waiting request can always be evicted (LRU). */
+    private static final int MAX_VIEWS = AgentApiServer.MAX_CONNECTIONS;
+
+    private final RegistryClient client;
+    private final ScheduledExecutorService eventLoop;
+    private final Map<ViewQuery, CachedView> views = new LinkedHashMap<>(16, 0.75f, true);
+
+    ServiceViewCache(RegistryClient client, ScheduledExecutorService eventLoop) {
+        this.client = client;
+        this.eventLoop = eventLoop;
+    }
+
+    /** Long-polls a service: completes when the view has a revision other than {@code after}, or after {@code wait}. May be cancelled. */
+    CompletableFuture<AgentResponse> discover(ViewQuery query, String after, Duration wait) {
+        CachedView cached = viewOf(query);
+        if (cached.hasChanged(after)) {
+            return cached.buildResponse().asFuture();
+        }
+        CompletableFuture<AgentResponse> answer = new CompletableFuture<>();
+        Future<?> timer = eventLoop.schedule(
+                () -> answer.complete(cached.buildResponse()), wait.toMillis(), TimeUnit.MILLISECONDS);
+        cached.waiting.put(answer, after);
+        var unused = answer.whenComplete((given, cancelled) -> {
+            timer.cancel(false);
+            cached.waiting.remove(answer);
+        });
+        return answer;
+    }
+
+    private CachedView viewOf(ViewQuery query) {
+        if (views.size() >= MAX_VIEWS && !views.containsKey(query)) {
+            views.values().stream()
+                    .filter(each -> each.waiting.isEmpty())
+                    .findFirst()
+                    .ifPresent(oldest -> {
+                        views.remove(oldest.view.query());
+                        oldest.view.close();
+                    });
+        }
+        return views.computeIfAbsent(query, absent -> {
+            CachedView cached = new CachedView(client.view(query));
+            cached.view.addListener(cached, eventLoop);
+            return cached;
+        });
+    }
+
+    private static final class CachedView implements ViewListener {
+        private final ServiceView view;
+        private final WatchState initialState;
+        /** The waiting long polls, each with the last revision that its client has seen. */
+        private final Map<CompletableFuture<AgentResponse>, String> waiting = new HashMap<>();
+
+        private @Nullable ServiceSnapshot encodedSnapshot;
+        private byte[] encoded = {};
+
+        CachedView(ServiceView view) {
+            this.view = view;
+            this.initialState = view.state();
+        }
+
+        @Override
+        public void changed(ViewChange change) {
+            wake();
+        }
+
+        @Override
+        public void stateChanged(WatchState previous, WatchState current) {
+            wake();
+        }
+
+        private void wake() {
+            Map.copyOf(waiting).forEach((waiter, after) -> {
+                if (hasChanged(after)) {
+                    waiter.complete(buildResponse());
+                }
+            });
+        }
+
+        /** Returns true if a long poll can complete. Any other revision counts, because a restored registry has a lower one. */
+        boolean hasChanged(String after) {
+            ServiceSnapshot known = view.current();
+            // A new view receives its instances shortly before it reports that it is connected.
+            boolean connecting = initialState instanceof WatchState.Connecting && initialState.equals(view.state());
+            return view.state().refusal().isPresent()
+                    || (!connecting
+                            && known.source() != ServiceSnapshot.Source.NONE
+                            && !after.equals(Long.toString(known.revision())));
+        }
+
+        AgentResponse buildResponse() {
+            Optional<AccessRefusedException> refusal = view.state().refusal();
+            if (refusal.isPresent()) {
+                return AgentResponse.error(
+                        403, refusal.get().reason().name(), refusal.get().getMessage());
+            }
+            ServiceSnapshot known = view.current();
+            if (known.source() == ServiceSnapshot.Source.NONE) {
+                return AgentResponse.error(
+                        503, "UNAVAILABLE", "the agent has not yet received this service from the registry");
+            }
+            ObjectNode json = JsonNodeFactory.instance
+                    .objectNode()
+                    .put("service", view.query().service())
+                    .put("namespace", view.query().namespace())
+                    .put("revision", known.revision())
+                    .put("connected", view.isConnected())
+                    .put("age_millis", view.age().map(Duration::toMillis).orElse(null));
+            known.whyNoneHealthy().ifPresent(reason -> json.put("empty_reason", reason.name()));
+            return new AgentResponse(200, json, instancesOf(known));
+        }
+
+        /** Returns the healthy instances as JSON. Each snapshot is encoded only once, one instance at a time. */
+        @SuppressWarnings("ReferenceEquality") // snapshots are immutable, and equals() costs as much as encoding
+        private byte[] instancesOf(ServiceSnapshot snapshot) {
+            if (snapshot != encodedSnapshot) {
+                encoded = snapshot.healthy().stream()
+                        .map(instance -> InstanceJson.of(instance).toString())
+                        .collect(Collectors.joining(",", "[", "]"))
+                        .getBytes(StandardCharsets.UTF_8);
+                encodedSnapshot = snapshot;
+            }
+            return encoded;
+        }
+    }
+}

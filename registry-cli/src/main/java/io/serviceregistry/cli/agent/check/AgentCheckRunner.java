@@ -1,0 +1,87 @@
+package io.serviceregistry.cli.agent.check;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.checks.AddressFilter;
+import io.serviceregistry.checks.HealthCheckEngine;
+import io.serviceregistry.checks.HealthProber;
+import io.serviceregistry.checks.PeriodicHealthCheck;
+import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.checks.ProbeStatus;
+import io.serviceregistry.cli.agent.definition.CheckDefinition;
+import io.serviceregistry.cli.agent.definition.CheckKind;
+import io.serviceregistry.client.CheckStatus;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ViewQuery;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Starts the agent's health checks, and owns the check engine and the threads that run them. */
+public final class AgentCheckRunner implements AutoCloseable {
+    /** Maximum number of concurrent check commands. Each needs about six threads and processes, and the container allows 1,024. */
+    private static final int MAX_COMMANDS = 128;
+
+    private final RegistryClient client;
+    private final Consumer<String> log;
+    private final HealthCheckEngine engine = new HealthCheckEngine("agent-checks", AddressFilter.ALLOW_ALL);
+    /** The thread pool for check commands. It has no queue, because queued commands would time out behind hanging ones. */
+    private final ExecutorService commands = new ThreadPoolExecutor(
+            0,
+            MAX_COMMANDS,
+            1,
+            TimeUnit.MINUTES,
+            new SynchronousQueue<>(),
+            new DefaultThreadFactory("agent-command", true),
+            (task, pool) -> {
+                throw new RejectedExecutionException("at most " + MAX_COMMANDS + " commands run at a time");
+            });
+
+    /** Creates a runner. Alias checks use {@code client} to watch other instances. */
+    public AgentCheckRunner(RegistryClient client, Consumer<String> log) {
+        this.client = client;
+        this.log = log;
+    }
+
+    /** Starts a health check with the given initial status, and returns an action that stops it. */
+    Runnable start(CheckDefinition check, CheckStatus status, Consumer<ProbeResult> listener) {
+        Function<HealthProber, PeriodicHealthCheck> run =
+                prober -> engine.start(prober, check.schedule(), ProbeStatus.valueOf(status.name()), listener);
+        CheckKind kind = check.kind();
+        if (kind instanceof CheckKind.Tcp tcp) {
+            return run.apply(engine.tcp(tcp.target()))::close;
+        }
+        if (kind instanceof CheckKind.Http http) {
+            return run.apply(engine.http(http.target(), http.request()))::close;
+        }
+        if (kind instanceof CheckKind.Grpc grpc) {
+            return run.apply(engine.grpc(grpc.target(), grpc.service()))::close;
+        }
+        if (kind instanceof CheckKind.Command command) {
+            return run.apply(new CommandProber(command, commands, log))::close;
+        }
+        if (kind instanceof CheckKind.Alias alias) {
+            ServiceView view = client.view(ViewQuery.of(alias.aliased().service())
+                    .inNamespace(alias.aliased().namespace()));
+            PeriodicHealthCheck running = run.apply(new AliasProber(view, alias.aliased()));
+            return () -> {
+                running.close();
+                view.close();
+            };
+        }
+        if (kind instanceof CheckKind.FixedResult known) {
+            listener.accept(known.result());
+        }
+        return () -> {}; // nothing to stop
+    }
+
+    @Override
+    public void close() {
+        engine.close();
+        commands.shutdown();
+    }
+}

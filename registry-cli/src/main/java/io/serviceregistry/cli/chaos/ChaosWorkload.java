@@ -1,0 +1,246 @@
+package io.serviceregistry.cli.chaos;
+
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.GrantedLease;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceExistsException;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceNotFoundException;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.LeaseReplacedException;
+import io.serviceregistry.client.LeaseUnknownException;
+import io.serviceregistry.client.Member;
+import io.serviceregistry.client.RegisterCondition;
+import io.serviceregistry.client.Registration;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The client workload of a chaos run: auto-renewed instances, writers that use any node, and one reader pinned to each node, whether or not
+ * that node is healthy. A single thread starts and stops it.
+ */
+final class ChaosWorkload implements AutoCloseable {
+    private static final Duration TTL = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration CALL_INTERVAL = Duration.ofMillis(20);
+    private static final int WRITERS = 4;
+    private static final String NUMBER = "number";
+
+    private final String service;
+    private final Map<String, RegistryClient> clientsByNode = new TreeMap<>();
+    private final RegistryClient client;
+    private final ChaosRecorder recorder;
+    private final CliClock clock;
+    private final SplittableRandom random;
+    private final List<LinearizableReadChecker> written = new ArrayList<>();
+    private final List<Registration> renewed = new ArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private volatile boolean stopping;
+
+    /**
+     * Creates the workload, which {@link #start} starts.
+     *
+     * @param service the service name for the workload's instances, which no other client may use
+     * @param nodes the address of each node, by node id
+     * @param connect creates a client for the given addresses
+     */
+    ChaosWorkload(
+            String service,
+            Map<String, String> nodes,
+            Function<List<String>, RegistryClient> connect,
+            ChaosRecorder recorder,
+            CliClock clock,
+            SplittableRandom random) {
+        this.service = service;
+        this.client = connect.apply(List.copyOf(nodes.values()));
+        nodes.forEach((id, address) -> clientsByNode.put(id, connect.apply(List.of(address))));
+        this.recorder = recorder;
+        this.clock = clock;
+        this.random = random;
+    }
+
+    /** Registers {@code leases} auto-renewed instances, then starts the writers and readers. */
+    void start(int leases) {
+        for (int i = 0; i < leases; i++) {
+            InstanceKey key = InstanceKey.of(service, "kept-%04d".formatted(i));
+            renewed.add(client.keepRegistered(InstanceSpec.of(key).withLease(LeasePolicy.ofTtl(TTL))));
+        }
+        renewed.forEach(registration -> registration.awaitRegistered(TIMEOUT));
+        for (int i = 0; i < WRITERS; i++) {
+            LinearizableReadChecker instance =
+                    new LinearizableReadChecker(InstanceKey.of(service, "written-" + i), recorder);
+            written.add(instance);
+            threads.execute(() -> write(instance));
+        }
+        clientsByNode.forEach((node, nodeClient) -> {
+            SplittableRandom choices = random.split();
+            threads.execute(() -> {
+                while (pauseAndContinue()) {
+                    read(node, nodeClient, written.get(choices.nextInt(WRITERS)));
+                }
+            });
+        });
+    }
+
+    private boolean pauseAndContinue() {
+        try {
+            clock.sleep(CALL_INTERVAL);
+            return !stopping;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Re-registers an instance in a loop, each time conditional on the lease of the previous registration. */
+    private void write(LinearizableReadChecker instance) {
+        long leaseId = 0;
+        while (pauseAndContinue()) {
+            long number = instance.nextNumber();
+            InstanceSpec spec = InstanceSpec.of(instance.key())
+                    .withMetadata(NUMBER, Long.toString(number))
+                    .withLease(LeasePolicy.withoutTtl());
+            try {
+                GrantedLease granted = client.register(
+                        spec, leaseId == 0 ? RegisterCondition.ifAbsent() : RegisterCondition.previousLease(leaseId));
+                leaseId = granted.leaseId();
+                instance.acknowledge(number);
+                recorder.onWrite();
+            } catch (InstanceExistsException | LeaseReplacedException e) {
+                leaseId = findAppliedLease(instance, leaseId); // an indeterminate write was applied
+            } catch (RegistryException e) {
+                recorder.onWriteFailure();
+            }
+        }
+    }
+
+    private long findAppliedLease(LinearizableReadChecker instance, long leaseId) {
+        try {
+            Instance found = client.getInstance(instance.key()).instance();
+            instance.acknowledge(number(found));
+            return found.leaseId();
+        } catch (RegistryException e) {
+            recorder.onWriteFailure();
+            return leaseId; // the next write is rejected too, which retries this read
+        }
+    }
+
+    private void read(String node, RegistryClient nodeClient, LinearizableReadChecker instance) {
+        long acknowledged = instance.acknowledged();
+        try {
+            instance.checkRead(
+                    node,
+                    acknowledged,
+                    OptionalLong.of(
+                            number(nodeClient.getInstance(instance.key()).instance())));
+            recorder.onRead();
+        } catch (InstanceNotFoundException e) {
+            instance.checkRead(node, acknowledged, OptionalLong.empty());
+            recorder.onRead();
+        } catch (RegistryException e) {
+            recorder.onReadFailure();
+        }
+    }
+
+    private static long number(Instance instance) {
+        return Long.parseLong(instance.spec().metadata().getOrDefault(NUMBER, "0"));
+    }
+
+    /** Returns true if these nodes are voting members and all members are ready; false if the cluster does not respond. */
+    boolean areReadyVoters(List<String> nodeIds) {
+        try {
+            List<Member> members = client.listMembers().members();
+            return members.stream()
+                            .allMatch(member ->
+                                    member.status() != null && member.status().ready())
+                    && members.stream()
+                            .filter(Member::voter)
+                            .map(Member::nodeId)
+                            .toList()
+                            .containsAll(nodeIds);
+        } catch (RegistryException e) {
+            return false;
+        }
+    }
+
+    /** Returns the number of auto-renewed instances. */
+    int renewed() {
+        return renewed.size();
+    }
+
+    /** Returns the number of acknowledged lease renewals. */
+    long renewals() {
+        return renewed.stream()
+                .mapToLong(registration -> registration.counters().renewals())
+                .sum();
+    }
+
+    /** Stops the writers and readers, then verifies every instance on each node separately. */
+    void verify() throws InterruptedException {
+        stopping = true;
+        threads.shutdown();
+        if (!threads.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+            recorder.addViolation("Availability: requests do not complete");
+        }
+        for (Registration registration : renewed) {
+            var counters = registration.counters();
+            if (counters.recoveries() > 0 || counters.reRegistrations() > 0) {
+                recorder.addViolation(
+                        "NoEarlyExpiry: " + registration.spec().key().instanceId() + " expired " + counters.recoveries()
+                                + " times and was registered again " + counters.reRegistrations() + " times");
+            }
+        }
+        clientsByNode.forEach((node, nodeClient) -> {
+            written.forEach(instance -> read(node, nodeClient, instance));
+            renewed.forEach(
+                    registration -> verify(node, nodeClient, registration.spec().key()));
+        });
+    }
+
+    private void verify(String node, RegistryClient nodeClient, InstanceKey key) {
+        try {
+            long lapses = nodeClient.getInstance(key).instance().lapses();
+            if (lapses > 0) {
+                recorder.addViolation(
+                        "NoEarlyExpiry: " + node + " counts " + lapses + " expirations of " + key.instanceId());
+            }
+        } catch (InstanceNotFoundException e) {
+            recorder.addViolation("AckedMeansDurable: " + node + " has lost " + key.instanceId());
+        } catch (RegistryException e) {
+            recorder.addViolation(
+                    "Availability: " + node + " does not respond at the end of the run: " + e.getMessage());
+        }
+    }
+
+    /** Stops the workload and deregisters its instances, if the registry is reachable. */
+    @Override
+    public void close() {
+        stopping = true;
+        threads.shutdownNow();
+        renewed.forEach(Registration::closeAsync);
+        for (LinearizableReadChecker instance : written) {
+            try {
+                client.deregister(instance.key());
+            } catch (InstanceNotFoundException | LeaseUnknownException e) {
+                continue; // never registered
+            } catch (RegistryException e) {
+                break;
+            }
+        }
+        renewed.forEach(Registration::close);
+        client.close();
+        clientsByNode.values().forEach(RegistryClient::close);
+    }
+}

@@ -1,0 +1,124 @@
+package io.serviceregistry.cli.cluster;
+
+import io.serviceregistry.cli.cluster.ClusterReport.DigestComparison;
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.cli.time.PollingDeadline;
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.NodeStatus;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/**
+ * Queries the status of all members concurrently and combines the responses. If every responding member denies access, throws that error.
+ */
+public final class ClusterStatusCollector {
+    private static final Duration COMPARE_INTERVAL = Duration.ofMillis(20); // under load, an entry arrives every 50 ms
+
+    private final NodeStatusSource source;
+    private final Executor executor;
+    private final CliClock clock;
+    private final Duration timeout;
+
+    /**
+     * Creates a collector that queries each member through {@code source} on {@code executor}.
+     *
+     * @param timeout maximum time to poll for a log index that all members have reported
+     */
+    public ClusterStatusCollector(NodeStatusSource source, Executor executor, CliClock clock, Duration timeout) {
+        this.source = source;
+        this.executor = executor;
+        this.clock = clock;
+        this.timeout = timeout;
+    }
+
+    /** Queries each member once, without comparing state digests. */
+    public ClusterReport collect(List<MemberDescriptor> descriptors) {
+        Map<String, AccessRefusedException> denials = new LinkedHashMap<>();
+        return report(descriptors, queryAll(descriptors, denials), denials, Map.of(), DigestComparison.NOT_COMPARED);
+    }
+
+    /**
+     * Polls until all responding members have reported the same log index, or until the timeout, and compares their state digests at that
+     * index. The report has the revisions and digests of that index. A member that fails to respond once is not queried again.
+     */
+    public ClusterReport compare(List<MemberDescriptor> descriptors) {
+        ObservedDigests seen = new ObservedDigests();
+        PollingDeadline patience = PollingDeadline.of(clock, timeout, COMPARE_INTERVAL);
+        List<MemberDescriptor> queried = descriptors;
+        Map<String, AccessRefusedException> denials = new LinkedHashMap<>();
+        Map<String, NodeStatus> statuses;
+        Map<String, DigestAtIndex> common;
+        do {
+            statuses = queryAll(queried, denials);
+            statuses.forEach((id, status) -> seen.add(id, DigestAtIndex.of(status)));
+            Set<String> responding = statuses.keySet();
+            queried = descriptors.stream()
+                    .filter(member -> responding.contains(member.id()))
+                    .toList();
+            common =
+                    statuses.size() < 2 ? Map.of() : seen.findCommon(responding).orElse(Map.of());
+        } while (statuses.size() >= 2 && common.isEmpty() && patience.pause());
+        return report(
+                descriptors,
+                statuses,
+                denials,
+                common,
+                common.isEmpty() ? DigestComparison.NOT_COMPARED : agreement(common));
+    }
+
+    private static DigestComparison agreement(Map<String, DigestAtIndex> common) {
+        Set<String> digests =
+                common.values().stream().map(DigestAtIndex::digest).collect(Collectors.toSet());
+        return digests.size() == 1 ? DigestComparison.AGREE : DigestComparison.DIFFER;
+    }
+
+    private static ClusterReport report(
+            List<MemberDescriptor> descriptors,
+            Map<String, NodeStatus> statuses,
+            Map<String, AccessRefusedException> denials,
+            Map<String, DigestAtIndex> common,
+            DigestComparison agreement) {
+        List<MemberReport> members = descriptors.stream()
+                .map(member -> {
+                    NodeStatus status = statuses.get(member.id());
+                    DigestAtIndex position =
+                            status == null ? null : common.getOrDefault(member.id(), DigestAtIndex.of(status));
+                    return new MemberReport(member, status, position, denials.containsKey(member.id()));
+                })
+                .toList();
+        return new ClusterReport(members, agreement);
+    }
+
+    private Map<String, NodeStatus> queryAll(
+            List<MemberDescriptor> descriptors, Map<String, AccessRefusedException> denials) {
+        Map<String, CompletableFuture<Optional<NodeStatus>>> queried = new LinkedHashMap<>();
+        for (MemberDescriptor member : descriptors) {
+            if (member.mayRespond()) {
+                queried.put(member.id(), CompletableFuture.supplyAsync(() -> source.fetch(member.grpc()), executor));
+            }
+        }
+        Map<String, NodeStatus> statuses = new LinkedHashMap<>();
+        queried.forEach((id, call) -> {
+            try {
+                call.join().ifPresent(status -> statuses.put(id, status));
+            } catch (CompletionException e) {
+                if (!(e.getCause() instanceof AccessRefusedException denial)) {
+                    throw e;
+                }
+                denials.put(id, denial);
+            }
+        });
+        if (statuses.isEmpty() && !denials.isEmpty()) {
+            throw denials.values().iterator().next();
+        }
+        return statuses;
+    }
+}

@@ -1,0 +1,137 @@
+package io.serviceregistry.cli.cluster;
+
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.Member;
+import io.serviceregistry.client.MissingRight;
+import io.serviceregistry.client.MissingRights;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The callers that lack a permission, aggregated over all cluster members.
+ *
+ * @param responses the responses of the members that responded
+ * @param failedNodes the error for each member that did not respond, by node id
+ * @param within older calls are ignored: a node retains them for a day, but their caller may have obtained a token since
+ */
+public record MissingPermissionsReport(
+        List<MissingRights> responses, Map<String, String> failedNodes, Duration within) {
+    /**
+     * Queries all members. Tries {@code addresses} first, because advertised addresses may be unreachable, as from outside a container
+     * network.
+     *
+     * @throws RegistryException if no node responds
+     */
+    public static MissingPermissionsReport gather(RegistryClient client, List<String> addresses, Duration within) {
+        List<Member> members = client.listMembers().members();
+        Map<String, MissingRights> byNode = new TreeMap<>();
+        Map<String, RegistryException> failures = new LinkedHashMap<>();
+        queryAll(client, addresses, byNode, failures);
+        queryAll(
+                client,
+                members.stream()
+                        .filter(member -> !byNode.containsKey(member.nodeId()))
+                        .map(Member::grpcAddress)
+                        .filter(address -> !addresses.contains(address))
+                        .toList(),
+                byNode,
+                failures);
+        Map<String, String> failedNodes = new TreeMap<>();
+        for (Member member : members) {
+            if (!byNode.containsKey(member.nodeId())) {
+                RegistryException failure = failures.get(member.grpcAddress());
+                failedNodes.put(
+                        member.nodeId(),
+                        failure == null ? "another node has its address" : String.valueOf(failure.getMessage()));
+            }
+        }
+        if (byNode.isEmpty()) {
+            throw Collections.max(failures.values(), Comparator.comparing(AccessRefusedException.class::isInstance));
+        }
+        return new MissingPermissionsReport(List.copyOf(byNode.values()), failedNodes, within);
+    }
+
+    /** Calls the nodes concurrently, so that the timeouts of unresponsive nodes do not add up. */
+    private static void queryAll(
+            RegistryClient client,
+            List<String> addresses,
+            Map<String, MissingRights> byNode,
+            Map<String, RegistryException> failures) {
+        Map<String, CompletableFuture<MissingRights>> calls = new LinkedHashMap<>();
+        addresses.forEach(address -> calls.put(address, client.async().listMissingRights(address)));
+        calls.forEach((address, call) -> {
+            try {
+                MissingRights response = call.join();
+                byNode.put(response.header().nodeId(), response);
+            } catch (CompletionException e) {
+                if (!(e.getCause() instanceof RegistryException failure)) {
+                    throw e;
+                }
+                failures.put(address, failure);
+            }
+        });
+    }
+
+    /** Returns the missing permissions seen within the time window, most recent first. */
+    public List<MissingRight> missing() {
+        return kinds().stream()
+                .filter(each -> each.age().compareTo(within) <= 0)
+                .toList();
+    }
+
+    /** Returns the number of missing permissions that were last seen before the time window. */
+    public int older() {
+        return kinds().size() - missing().size();
+    }
+
+    /** Merges the entries of all nodes that have the same caller, address, call and missing permission, summing their counts. */
+    private List<MissingRight> kinds() {
+        Map<List<String>, MissingRight> kinds = new LinkedHashMap<>();
+        responses.stream()
+                .flatMap(nodeResponse -> nodeResponse.missing().stream())
+                .sorted(Comparator.comparing(MissingRight::age))
+                .forEach(each -> kinds.merge(
+                        List.of(each.caller(), each.address(), each.call(), each.missing()),
+                        each,
+                        MissingPermissionsReport::sum));
+        return List.copyOf(kinds.values());
+    }
+
+    /** Returns the ids of the nodes whose list is truncated because they had too many callers. */
+    public List<String> incomplete() {
+        return responses.stream()
+                .filter(MissingRights::incomplete)
+                .map(nodeResponse -> nodeResponse.header().nodeId())
+                .toList();
+    }
+
+    /** Returns true if enforcing access control would reject at least one known caller. */
+    public boolean wouldRejectCallers() {
+        return !missing().stream().allMatch(MissingRight::allowedAsAnonymous);
+    }
+
+    /** Returns true if every member returned a complete list and enforcing access control would reject no caller. */
+    public boolean isSafeToEnforce() {
+        return !wouldRejectCallers() && failedNodes.isEmpty() && incomplete().isEmpty();
+    }
+
+    private static MissingRight sum(MissingRight later, MissingRight earlier) {
+        return new MissingRight(
+                later.caller(),
+                later.address(),
+                later.call(),
+                later.missing(),
+                later.allowedAsAnonymous() && earlier.allowedAsAnonymous(),
+                later.calls() + earlier.calls(),
+                later.age());
+    }
+}

@@ -1,0 +1,36 @@
+package io.serviceregistry.cli.command;
+
+import io.serviceregistry.cli.command.common.CliSession;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The {@code completion} command, which prints a shell completion script. */
+@Command(
+        name = "completion",
+        description = {
+            "Print the completion script for bash and zsh.",
+            "To enable completion, run: source <(registryctl completion)"
+        })
+final class CompletionCommand implements Callable<Integer> {
+    private final CliSession session;
+
+    @Spec
+    private @Nullable CommandSpec command;
+
+    CompletionCommand(CliSession session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        session.terminal()
+                .print(AutoComplete.bash(
+                        "registryctl", Objects.requireNonNull(command).root().commandLine()));
+        return 0;
+    }
+}

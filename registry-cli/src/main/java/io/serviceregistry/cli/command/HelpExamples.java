@@ -1,0 +1,83 @@
+package io.serviceregistry.cli.command;
+
+import java.util.List;
+import picocli.CommandLine;
+
+/** The example that ends the help text of each command. */
+final class HelpExamples {
+    /** One example per command, in the order of {@code registryctl --help}. */
+    private static final List<String> LINES = """
+        cluster up
+        cluster status --wait
+        cluster rolling-restart
+        cluster move --port-offset 100
+        cluster down --delete-data
+        cluster kill leader
+        cluster pause n2
+        cluster resume n2
+        cluster start n2
+        register payments --id p1 --endpoint http://p1:80 --keep-alive
+        renew payments p1
+        update payments p1 --status DRAINING
+        deregister payments p1
+        agent --config services.yaml
+        discover payments --zone eu-1
+        watch payments
+        template pay.mustache:pay.conf --reload "nginx -s reload"
+        services --ns shop
+        namespaces
+        instance payments p1
+        status 10.0.0.1:7401 10.0.0.2:7401
+        override set payments p1 --status DOWN --reason "disk is full"
+        override clear payments p1
+        override list
+        drain --zone eu-1 --for 1h
+        undrain --zone eu-1
+        hold release payments
+        members list
+        members add n4 --grpc n4:7401 --peer n4:7701 --raft n4:7601
+        members remove n4
+        members replace n2
+        backup save registry.backup
+        backup verify registry.backup
+        backup inspect registry.backup
+        backup salvage registry.backup --config node.yaml
+        backup recover registry.backup --config node.yaml
+        backup restore registry.backup --config node.yaml
+        certs init certs --cluster prod n1=host1 n2=host2 n3=host3
+        certs add certs n4=host4,10.0.0.4
+        certs client certs payments
+        certs renew certs
+        token new ana --out ana.token --operators operators
+        token create pay --allow register:payments --out pay.token
+        token list
+        token revoke pay
+        grant set anonymous --allow discover:payments --for 7d
+        grant list
+        grant revoke anonymous
+        access check
+        access close
+        access open
+        whoami --token-file pay.token
+        history payments p1
+        transfer-leadership n2
+        chaos --faults 8 --kinds kill,pause
+        completion
+        help cluster up
+        """.lines().toList();
+
+    private HelpExamples() {}
+
+    /** Adds the examples to a command and all its subcommands. A command group gets the example of its first subcommand. */
+    static void addTo(CommandLine command) {
+        String names = command.getCommandSpec().qualifiedName().replaceFirst("^registryctl ?", "");
+        LINES.stream()
+                .filter(line -> names.isEmpty() || (line + ' ').startsWith(names + ' '))
+                .findFirst()
+                .ifPresent(line -> command.getCommandSpec()
+                        .usageMessage()
+                        .footerHeading("%nExample:%n")
+                        .footer("  registryctl " + line));
+        command.getSubcommands().values().forEach(HelpExamples::addTo);
+    }
+}

@@ -1,0 +1,123 @@
+package io.serviceregistry.cli.command.access;
+
+import io.serviceregistry.cli.cluster.MissingPermissionsReport;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.option.AccessCheckWindowOption;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.json.AccessJson;
+import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.cli.output.text.AccessText;
+import io.serviceregistry.client.AccessMode;
+import io.serviceregistry.client.RegistryClient;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The {@code access} commands, which turn the enforcement of access control on and off. */
+@Command(name = "access", description = "Enable or disable access control.")
+public final class AccessCommand extends CommandGroup {
+    /** Lists the recent callers that would be rejected if access control were enforced. */
+    @Command(
+            name = "check",
+            description = {
+                "List recent callers that access control would reject.",
+                "Exits with 1 if there are any, or if the list may be incomplete."
+            })
+    public static final class Check implements Callable<Integer> {
+        private final CliSession session;
+
+        @Mixin
+        private AccessCheckWindowOption within = new AccessCheckWindowOption();
+
+        public Check(CliSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            try (RegistryClient client = session.connect()) {
+                MissingPermissionsReport report =
+                        MissingPermissionsReport.gather(client, session.allAddresses(), within.value());
+                print(session, report);
+                return (report.isSafeToEnforce() ? CliExitCode.OK : CliExitCode.FAILED).number();
+            }
+        }
+    }
+
+    /** Enforces access control (access mode {@code closed}). */
+    @Command(name = "close", description = "Enforce access control, unless 'access check' fails.")
+    public static final class Close implements Callable<Integer> {
+        private final CliSession session;
+
+        @Option(names = "--force", description = "Skip the check, even if callers will be rejected.")
+        private boolean force;
+
+        @Mixin
+        private AccessCheckWindowOption within = new AccessCheckWindowOption();
+
+        public Close(CliSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            try (RegistryClient client = session.connect()) {
+                if (!force) {
+                    MissingPermissionsReport report =
+                            MissingPermissionsReport.gather(client, session.allAddresses(), within.value());
+                    if (!report.isSafeToEnforce()) {
+                        print(session, report);
+                        throw new CliException(
+                                CliExitCode.FAILED,
+                                "ACCESS_CHECK_FAILED",
+                                "the access check failed, so nothing was changed; --within sets the period checked, and"
+                                        + " --force skips the check");
+                    }
+                }
+                return set(session, client, AccessMode.CLOSED);
+            }
+        }
+    }
+
+    /** Stops enforcing access control (access mode {@code open}). */
+    @Command(
+            name = "open",
+            description = {
+                "Stop enforcing access control.",
+                "Any caller may then do everything except manage permissions. Requires that no node is"
+                        + " configured with auth.mode: closed."
+            })
+    public static final class Open implements Callable<Integer> {
+        private final CliSession session;
+
+        public Open(CliSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            try (RegistryClient client = session.connect()) {
+                return set(session, client, AccessMode.OPEN);
+            }
+        }
+    }
+
+    private static void print(CliSession session, MissingPermissionsReport report) {
+        session.print(
+                AccessJson.check(report),
+                () -> session.terminal()
+                        .print(AccessText.check(report, session.terminal().style())));
+    }
+
+    private static int set(CliSession session, RegistryClient client, AccessMode mode) {
+        long revision = client.setAccessMode(mode).revision();
+        String word = AccessText.modeName(mode);
+        session.print(
+                WriteResultJson.empty().put("access", word).put("revision", revision),
+                () -> session.terminal().print("Access mode set to " + word + ": revision " + revision));
+        return 0;
+    }
+}

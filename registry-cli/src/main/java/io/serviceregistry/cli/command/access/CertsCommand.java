@@ -1,0 +1,242 @@
+package io.serviceregistry.cli.command.access;
+
+import io.serviceregistry.cli.certs.CertsFolder;
+import io.serviceregistry.cli.certs.ClientCertificate;
+import io.serviceregistry.cli.certs.NodeCertificate;
+import io.serviceregistry.cli.certs.NodeSubjectAltNames;
+import io.serviceregistry.cli.certs.WorkloadIdentity;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.json.CertsJson;
+import io.serviceregistry.cli.output.text.CertsText;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code certs} commands, which issue TLS certificates for the nodes and clients of a cluster. */
+@Command(
+        name = "certs",
+        description = {"Issue and renew TLS certificates for nodes and clients.", "Works offline."})
+public final class CertsCommand extends CommandGroup {
+    /** Creates a CA and the first node certificates. */
+    @Command(
+            name = "init",
+            description = {
+                "Create a CA and issue a certificate for each node.",
+                "The CA is valid for ten years, and the certificates for 90 days. Each node's TLS files"
+                        + " are written to its own subdirectory of DIR. An existing CA is never overwritten."
+            })
+    public static final class Init implements Callable<Integer> {
+        private final CliSession session;
+
+        @Mixin
+        private NodeCertificateArguments nodes = new NodeCertificateArguments();
+
+        @Option(names = "--cluster", required = true, paramLabel = "ID", description = "The cluster.id of the nodes.")
+        private String clusterId = "";
+
+        public Init(CliSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            CertsFolder folder = nodes.folder();
+            List<NodeCertificate> issued =
+                    folder.init(nodes.namesIn(clusterId), session.clock().now());
+            return printIssued(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
+        }
+    }
+
+    /** Issues certificates for additional nodes. */
+    @Command(name = "add", description = "Issue a certificate for another node, using the CA in DIR.")
+    public static final class Add implements Callable<Integer> {
+        private final CliSession session;
+
+        @Mixin
+        private NodeCertificateArguments nodes = new NodeCertificateArguments();
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "ID",
+                description = "The cluster.id of the node. Default: the cluster of the nodes in DIR.")
+        private @Nullable String clusterId;
+
+        @Option(
+                names = "--force",
+                description = "Overwrite an existing certificate, for example after a change of hosts.")
+        private boolean force;
+
+        public Add(CliSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            CertsFolder folder = requireCa(nodes.folder());
+            List<NodeSubjectAltNames> added = nodes.namesIn(clusterId == null ? clusterOf(folder) : clusterId);
+            for (NodeSubjectAltNames node : added) {
+                Path file = folder.certificateOf(node.nodeId());
+                if (!force && Files.exists(file)) {
+                    throw new CliException(
+                            CliExitCode.USAGE, "FILE_EXISTS", file + " already exists; use --force to overwrite it");
+                }
+            }
+            List<NodeCertificate> issued = folder.issue(added, session.clock().now());
+            return printIssued(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
+        }
+
+        private static String clusterOf(CertsFolder folder) {
+            List<String> ids = folder.nodeIds().stream()
+                    .map(id -> folder.read(id).names().clusterId())
+                    .distinct()
+                    .toList();
+            if (ids.size() != 1) {
+                throw new CliException(
+                        CliExitCode.USAGE,
+                        "USAGE",
+                        folder.root() + " has nodes of " + ids.size() + " clusters: select one with --cluster");
+            }
+            return ids.get(0);
+        }
+    }
+
+    /** Issues a client certificate. */
+    @Command(
+            name = "client",
+            description = {
+                "Issue a client certificate for mTLS.",
+                "The certificate identifies the caller as spiffe://CLUSTER/workload/NAME, and is valid"
+                        + " for 90 days."
+            })
+    public static final class Client implements Callable<Integer> {
+        private final CliSession session;
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
+        private Path dir = Path.of("");
+
+        @Parameters(
+                index = "1",
+                paramLabel = "NAME",
+                description = "Name of the client, and of its subdirectory in DIR.")
+        private String name = "";
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "ID",
+                description = "Cluster id in the client's identity. Default: the cluster of the nodes in DIR.")
+        private @Nullable String clusterId;
+
+        @Option(names = "--force", description = "Overwrite an existing certificate.")
+        private boolean force;
+
+        public Client(CliSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            CertsFolder folder = requireCa(new CertsFolder(dir));
+            WorkloadIdentity client = new WorkloadIdentity(clusterId == null ? Add.clusterOf(folder) : clusterId, name);
+            Path file = folder.clientCertificateOf(name);
+            if (!force && Files.exists(file)) {
+                throw new CliException(
+                        CliExitCode.USAGE, "FILE_EXISTS", file + " already exists; use --force to overwrite it");
+            }
+            return printIssued(
+                    session,
+                    folder,
+                    List.of(),
+                    folder.issueForClients(List.of(client), session.clock().now()),
+                    List.of(
+                            "Copy the client's directory to the client, and grant it permissions:",
+                            "  "
+                                    + session.suggest(
+                                            "grant set " + client.uri() + " --allow register,discover:" + name)));
+        }
+    }
+
+    /** Reissues all node and client certificates with new keys. */
+    @Command(
+            name = "renew",
+            description = {
+                "Renew all node and client certificates in DIR.",
+                "The new certificates have the same names and new keys, and are valid for 90 days."
+            })
+    public static final class RenewAll implements Callable<Integer> {
+        private final CliSession session;
+
+        @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
+        private Path dir = Path.of("");
+
+        @Option(
+                names = "--cluster",
+                paramLabel = "ID",
+                description = "Issue the node certificates for this cluster.id instead, as required after a restore.")
+        private @Nullable String clusterId;
+
+        public RenewAll(CliSession session) {
+            this.session = session;
+        }
+
+        @Override
+        public Integer call() {
+            CertsFolder folder = requireCa(new CertsFolder(dir));
+            List<NodeSubjectAltNames> nodes = folder.nodeIds().stream()
+                    .map(id -> folder.read(id).names())
+                    .map(names -> clusterId == null ? names : names.inCluster(clusterId))
+                    .toList();
+            // Client identities do not change, because the grants in a backup refer to them.
+            List<WorkloadIdentity> clients = folder.clients();
+            if (nodes.isEmpty() && clients.isEmpty()) {
+                throw new CliException(
+                        CliExitCode.NOT_FOUND,
+                        "NO_FILE",
+                        dir + " has no node certificates: issue one with 'certs add'");
+            }
+            return printIssued(
+                    session,
+                    folder,
+                    folder.issue(nodes, session.clock().now()),
+                    folder.issueForClients(clients, session.clock().now()),
+                    List.of(
+                            "Copy each directory to its node or client again. The new files are reloaded without a restart."));
+        }
+    }
+
+    private static CertsFolder requireCa(CertsFolder folder) {
+        if (!folder.hasCa()) {
+            throw new CliException(
+                    CliExitCode.NOT_FOUND, "NO_FILE", folder.root() + " has no CA: create one with 'certs init'");
+        }
+        return folder;
+    }
+
+    private static int printIssued(
+            CliSession session,
+            CertsFolder folder,
+            List<NodeCertificate> issued,
+            List<ClientCertificate> clients,
+            List<String> nextSteps) {
+        session.print(CertsJson.of(folder, issued, clients), () -> {
+            if (!issued.isEmpty()) {
+                session.terminal().print(CertsText.table(issued));
+                session.terminal().print("");
+            }
+            if (!clients.isEmpty()) {
+                session.terminal().print(CertsText.clients(folder, clients));
+                session.terminal().print("");
+            }
+            session.terminal().print(nextSteps);
+        });
+        return 0;
+    }
+}

@@ -1,0 +1,246 @@
+package io.serviceregistry.cli.command.agent;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.cli.agent.Agent;
+import io.serviceregistry.cli.agent.AgentStateFile;
+import io.serviceregistry.cli.agent.DefinitionSource;
+import io.serviceregistry.cli.agent.SavedInstance;
+import io.serviceregistry.cli.agent.api.AgentApiServer;
+import io.serviceregistry.cli.agent.check.AgentCheckRunner;
+import io.serviceregistry.cli.agent.definition.DefinitionFiles;
+import io.serviceregistry.cli.agent.definition.DefinitionSet;
+import io.serviceregistry.cli.agent.docker.DockerWatcher;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.SignalHandlers;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.text.UserTextFile;
+import io.serviceregistry.client.RegistryClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.Security;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the {@code agent} command: assembles the agent, starts its threads, and shuts it down on a signal. */
+final class AgentRunner {
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final long RELOAD_MILLIS = 1_000;
+    private static final Duration MAX_DRAIN = Duration.ofHours(1);
+    /** Time allowed for shutdown in addition to the drain period, to confirm the drain and deregister the instances. */
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(15);
+    /** Timeout of the last lease renewal before a restart. Short, because the leases keep running out while a renewal fails. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(3);
+
+    private final CliSession session;
+    private final AgentCommand options;
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+    private volatile boolean restarting;
+
+    AgentRunner(CliSession session, AgentCommand options) {
+        this.session = session;
+        this.options = options;
+    }
+
+    /** Runs the agent until it stops, and returns the exit code. */
+    int run() throws InterruptedException {
+        checkOptions();
+        DefinitionFiles files = options.config == null ? null : new DefinitionFiles(options.config);
+        String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
+        if (files != null && options.validate) {
+            return validate(files.definitions(), files.warnings());
+        }
+        SignalHandlers.handleHangUp(() -> log("Ignoring SIGHUP: definition files are reloaded automatically"));
+        SignalHandlers.handle("USR1", () -> restarting = true);
+        // Must be set before the first DNS lookup. By default the JVM caches results for 30 s and failures for 10 s,
+        // which is too long for short-lived containers.
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        RegistryClient client = session.connectLongLived();
+        boolean keepRegistered = false;
+        try (AgentCheckRunner checker = new AgentCheckRunner(client, this::log)) {
+            Agent agent = new Agent(client, checker, session.clock(), options.drain, this::log);
+            agent.takeOver(savedState());
+            try (AgentApiServer api = new AgentApiServer(agent, client, token, this::log)) {
+                if (options.apiPort != null) {
+                    log("API at http://127.0.0.1:" + api.listen(options.apiPort));
+                }
+                serve(agent, files);
+                if (restarting) {
+                    keepRegistered = true;
+                    prepareRestart(agent);
+                }
+            }
+        } finally {
+            if (!keepRegistered) {
+                client.close(); // deregisters all instances
+            }
+            stopped.complete(true);
+        }
+        return CliExitCode.OK.number();
+    }
+
+    private void serve(Agent agent, @Nullable DefinitionFiles files) throws InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> onShutdown(agent), "leave"));
+        // Definition files are read on a separate thread, so a hung disk cannot delay the reporting of check results.
+        ScheduledExecutorService reader =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("agent-files", true));
+        Optional<DockerWatcher> docker = Optional.ofNullable(options.dockerSocket)
+                .map(socket -> Path.of(socket.toString().replaceFirst("^unix:", ""))) // accepts the DOCKER_HOST format
+                .map(socket ->
+                        new DockerWatcher(socket, containers -> agent.define(DefinitionSource.DOCKER, containers)));
+        try {
+            if (files != null) {
+                applyDefinitions(files, agent);
+                var unused = reader.scheduleWithFixedDelay(
+                        () -> reload(files, agent), RELOAD_MILLIS, RELOAD_MILLIS, TimeUnit.MILLISECONDS);
+            }
+            while (!restarting && agent.tick()) {
+                session.clock().sleep(TICK);
+            }
+        } finally {
+            reader.shutdown();
+            docker.ifPresent(DockerWatcher::close);
+        }
+    }
+
+    private List<SavedInstance> savedState() {
+        try {
+            return options.stateFile == null
+                    ? List.of()
+                    : new AgentStateFile(options.stateFile)
+                            .consume(session.clock().now());
+        } catch (IOException e) {
+            log("ignoring --state-file " + options.stateFile + ": " + e.getMessage());
+            return List.of();
+        }
+    }
+
+    private void prepareRestart(Agent agent) {
+        List<SavedInstance> state = agent.handOver();
+        try {
+            if (options.stateFile != null) {
+                new AgentStateFile(options.stateFile)
+                        .save(state, session.clock().now());
+            }
+        } catch (IOException e) {
+            log("cannot write --state-file " + options.stateFile + ": " + e);
+        }
+        boolean renewed = agent.flush()
+                .handle((done, failure) -> failure == null)
+                .completeOnTimeout(false, FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        log("Exiting for a restart; instances that stay registered for their TTL: " + state.size()
+                + (renewed ? "" : "; the last renewal failed"));
+    }
+
+    private void reload(DefinitionFiles files, Agent agent) {
+        try {
+            if (files.poll()) {
+                applyDefinitions(files, agent);
+            }
+        } catch (RuntimeException e) { // an uncaught exception would cancel the periodic reload
+            log("cannot read " + options.config + ": " + e);
+        }
+    }
+
+    private void applyDefinitions(DefinitionFiles files, Agent agent) {
+        DefinitionSet definitions = files.definitions();
+        agent.define(DefinitionSource.FILE, definitions);
+        files.warnings().forEach(warning -> log("warning: " + warning));
+        log(summary(definitions));
+    }
+
+    /** Shutdown hook that waits for the agent to stop. The JVM exits when this method returns. */
+    private void onShutdown(Agent agent) {
+        if (options.keepLeases) {
+            restarting = true;
+        } else if (!restarting) {
+            agent.shutDown();
+        }
+        stopped.completeOnTimeout(false, options.drain.plus(SHUTDOWN_TIMEOUT).toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private int validate(DefinitionSet definitions, List<String> warnings) {
+        ObjectNode json = JsonNodeFactory.instance
+                .objectNode()
+                .put("instances", definitions.instances().size());
+        definitions.errors().forEach(json.putArray("mistakes")::add);
+        warnings.forEach(json.putArray("warnings")::add);
+        session.print(json, () -> {
+            warnings.forEach(warning -> session.terminal().notice("warning: " + TerminalEscaper.escape(warning)));
+            definitions.errors().forEach(mistake -> session.terminal().notice(TerminalEscaper.escape(mistake)));
+            session.terminal().print(summary(definitions));
+        });
+        return (definitions.errors().isEmpty() ? CliExitCode.OK : CliExitCode.USAGE).number();
+    }
+
+    private String summary(DefinitionSet definitions) {
+        return "Read " + options.config + "; instances: "
+                + definitions.instances().size() + ", errors: "
+                + definitions.errors().size();
+    }
+
+    private void checkOptions() {
+        Path config = options.config;
+        Integer port = options.apiPort;
+        require(config != null || !options.validate, "--validate needs --config");
+        require(
+                config != null || port != null || options.dockerSocket != null,
+                "specify --config, --api-port or --docker-socket");
+        require(config == null || !config.toString().isEmpty(), "--config is empty (expected: a file or folder)");
+        require(
+                config == null || Files.isRegularFile(config) || Files.isDirectory(config),
+                "--config " + config + ": no such file or folder");
+        require(port == null || (port >= 0 && port <= 65_535), "--api-port " + port + " (expected: 0 to 65535)");
+        require(port != null || options.apiTokenFile == null, "--api-token-file needs --api-port");
+        Path stateFolder = options.stateFile == null
+                ? null
+                : options.stateFile.toAbsolutePath().getParent();
+        require(
+                options.stateFile == null
+                        || options.validate
+                        || (stateFolder != null && Files.isDirectory(stateFolder) && Files.isWritable(stateFolder)),
+                "--state-file " + options.stateFile + " (expected: a file in a writable folder)");
+        require(options.drain.compareTo(MAX_DRAIN) <= 0, "--drain is too long (expected: at most 1h)");
+    }
+
+    private String token(Path file) {
+        try {
+            String token = UserTextFile.read(file).strip();
+            require(
+                    token.matches("[!-~]{16,}"),
+                    "--api-token-file " + file + " (expected: one word of 16 or more ASCII characters)");
+            if (token.matches("[\"'{].*|\\w*TOKEN=[^=].*")) {
+                log("warning: --api-token-file " + file
+                        + " contains quotes, JSON or an assignment: callers must send its entire content as the token");
+            }
+            return token;
+        } catch (IOException e) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", "--api-token-file cannot be read: " + e.getMessage());
+        }
+    }
+
+    private static void require(boolean condition, String error) {
+        if (!condition) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", error);
+        }
+    }
+
+    private void log(String message) {
+        session.terminal()
+                .notice(session.clock().now().truncatedTo(ChronoUnit.SECONDS) + " " + TerminalEscaper.escape(message));
+    }
+}

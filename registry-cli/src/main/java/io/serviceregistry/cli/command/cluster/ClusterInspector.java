@@ -1,0 +1,152 @@
+package io.serviceregistry.cli.command.cluster;
+
+import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.ClusterStatusCollector;
+import io.serviceregistry.cli.cluster.MemberDescriptor;
+import io.serviceregistry.cli.cluster.NodeStatusSource;
+import io.serviceregistry.cli.command.common.CliCredentials;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.outcome.ErrorReport;
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.Member;
+import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** Queries the status of every node of a cluster. Owns the client and the threads for these queries until it is closed. */
+final class ClusterInspector implements AutoCloseable {
+    private final RegistryClient client;
+    private final ExecutorService executor;
+    private final ClusterStatusCollector check;
+    private final Supplier<List<MemberDescriptor>> targets;
+    private final Map<String, String> handshakeFailures = new ConcurrentSkipListMap<>();
+
+    private ClusterInspector(
+            CliSession session,
+            List<String> addresses,
+            CliCredentials credentials,
+            Supplier<List<MemberDescriptor>> targets) {
+        Duration timeout = session.options().timeout(); // on a busy machine even a status request can take seconds
+        this.client = session.connectToEach(addresses, credentials);
+        this.executor = Executors.newCachedThreadPool(task -> {
+            Thread thread = new Thread(task, "probe");
+            thread.setDaemon(true);
+            return thread;
+        });
+        this.check = new ClusterStatusCollector(probe(client, timeout), executor, session.clock(), timeout);
+        this.targets = targets;
+    }
+
+    /** Returns an inspector of the local cluster, which also rechecks the state of the node processes on every poll. */
+    static ClusterInspector of(CliSession session, LocalCluster cluster) {
+        Supplier<List<MemberDescriptor>> targets = () -> cluster.processes().stream()
+                .map(process -> new MemberDescriptor(
+                        process.node().id(),
+                        process.node().grpcAddress(),
+                        process.node().httpAddress(),
+                        process.node().peerAddress(),
+                        process.state(),
+                        process.findSupervisorState().orElse(null)))
+                .toList();
+        List<String> addresses =
+                targets.get().stream().map(MemberDescriptor::grpc).toList();
+        return new ClusterInspector(
+                session, addresses, session.credentialsResolver().of(cluster), targets);
+    }
+
+    /** Returns an inspector of any cluster. The member list is fetched from one of the given nodes. */
+    static ClusterInspector of(CliSession session, List<String> addresses) {
+        try (RegistryClient client = session.connect(addresses)) {
+            List<MemberDescriptor> targets = client.listMembers().members().stream()
+                    .map(ClusterInspector::target)
+                    .toList();
+            return new ClusterInspector(
+                    session, addresses, session.credentialsResolver().of(addresses), () -> targets);
+        }
+    }
+
+    /** Returns an inspector that uses the given address for each node id, instead of the address that the node advertises. */
+    static ClusterInspector of(CliSession session, Map<String, String> addresses) {
+        List<MemberDescriptor> targets = new ArrayList<>();
+        addresses.forEach((id, address) -> targets.add(new MemberDescriptor(id, address, null, "", null, null)));
+        return new ClusterInspector(
+                session,
+                List.copyOf(addresses.values()),
+                session.credentialsResolver().explicit(),
+                () -> targets);
+    }
+
+    private static MemberDescriptor target(Member member) {
+        String http = member.httpAddress().isEmpty() ? null : member.httpAddress();
+        return new MemberDescriptor(member.nodeId(), member.grpcAddress(), http, member.peerAddress(), null, null);
+    }
+
+    ClusterReport poll() {
+        return check.collect(targets.get());
+    }
+
+    ClusterReport compare() {
+        return check.compare(targets.get());
+    }
+
+    /** Returns the TLS errors of nodes that accepted a connection but were unreachable in the last poll. */
+    List<String> handshakeFailures() {
+        return List.copyOf(handshakeFailures.values());
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+        client.close();
+    }
+
+    private NodeStatusSource probe(RegistryClient client, Duration timeout) {
+        return address -> {
+            handshakeFailures.remove(address);
+            if (!isListening(address, timeout)) {
+                return Optional.empty(); // fail fast; the client would keep retrying
+            }
+            try {
+                return Optional.of(client.status(address));
+            } catch (AccessRefusedException e) {
+                throw e;
+            } catch (RegistryException e) {
+                if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(SSLException.class::isInstance)) {
+                    handshakeFailures.put(address, ErrorReport.of(e).line());
+                }
+                return Optional.<NodeStatus>empty();
+            }
+        };
+    }
+
+    static boolean isListening(String address, Duration timeout) {
+        int colon = address.lastIndexOf(':');
+        String host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
+        try (Socket socket = new Socket()) {
+            int port = Integer.parseInt(address.substring(colon + 1));
+            // A timeout of zero would mean no timeout.
+            socket.connect(new InetSocketAddress(host, port), (int)
+                    Math.max(1, Math.min(timeout.toMillis(), Integer.MAX_VALUE)));
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.serviceregistry.cli.command.cluster;
+
+import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.option.NoRestartOption;
+import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.local.LocalClusterSpec;
+import io.serviceregistry.cli.output.json.NodeJson;
+import io.serviceregistry.cli.output.text.ClusterText;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The {@code cluster move} command, which restarts all nodes of the local cluster on different ports. */
+@Command(
+        name = "move",
+        description = {
+            "Restart the local cluster on different ports, keeping its data.",
+            "This simulates moving a whole cluster to other machines or host names. Nodes are"
+                    + " identified by their ids and data directories, and reach each other at the addresses"
+                    + " they are started with."
+        })
+public final class ClusterMoveCommand implements Callable<Integer> {
+    private final CliSession session;
+
+    @Option(
+            names = "--port-offset",
+            paramLabel = "N",
+            required = true,
+            description = "New port offset. N is added to every default port.")
+    private int portOffset;
+
+    @Mixin
+    private NoRestartOption restart = new NoRestartOption();
+
+    public ClusterMoveCommand(CliSession session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        LocalCluster previous = session.localCluster();
+        LocalClusterSpec plan = previous.spec().withPortOffset(portOffset);
+        previous.stopAll();
+        LocalCluster cluster = previous.moved(plan);
+        ClusterReport report = new LocalNodeStarter(session, cluster).run(plan.nodes(), restart);
+        session.print(NodeJson.of(report), () -> session.terminal().print(ClusterText.table(report)));
+        return 0;
+    }
+}

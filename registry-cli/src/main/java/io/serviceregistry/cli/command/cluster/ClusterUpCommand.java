@@ -1,0 +1,267 @@
+package io.serviceregistry.cli.command.cluster;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.command.backup.BackupCommand;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.option.BesideOldOption;
+import io.serviceregistry.cli.command.option.NoRestartOption;
+import io.serviceregistry.cli.local.LocalApi;
+import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.local.LocalClusterSpec;
+import io.serviceregistry.cli.local.LocalNode;
+import io.serviceregistry.cli.local.NodeCommandLine;
+import io.serviceregistry.cli.local.OfflineNodeCommand;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.ColorMode;
+import io.serviceregistry.cli.output.ProgressLine;
+import io.serviceregistry.cli.output.Terminal;
+import io.serviceregistry.cli.output.TextTone;
+import io.serviceregistry.cli.output.json.NodeJson;
+import io.serviceregistry.cli.output.text.ClusterText;
+import io.serviceregistry.cli.text.ShellQuoting;
+import io.serviceregistry.client.AccessRefusedException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The {@code cluster up} command, which creates, restores or starts the local cluster. */
+@Command(
+        name = "up",
+        description = {
+            "Start a local cluster and wait until it is ready.",
+            "Starts stopped nodes, resumes paused nodes, and leaves running nodes unchanged. A node"
+                    + " that exits unexpectedly is restarted, unless its exit code indicates a permanent" + " failure.",
+            "--restore creates a new cluster from a backup. --recover rebuilds a cluster that has"
+                    + " lost its quorum, and keeps its certificates and tokens."
+        })
+public final class ClusterUpCommand implements Callable<Integer> {
+    private static final int DEFAULT_NODES = 3;
+
+    private final CliSession session;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "3|5",
+            description = "Number of nodes. Default: the current number, or 3 for a new cluster.")
+    private @Nullable Integer nodes;
+
+    @Option(
+            names = "--port-offset",
+            paramLabel = "N",
+            description = "Add N to every port, to run several clusters on one machine.")
+    private @Nullable Integer portOffset;
+
+    @Option(
+            names = "--restore",
+            paramLabel = "BACKUP",
+            description = "Create the cluster from this backup. Fails if the cluster already has data.")
+    private @Nullable Path backup;
+
+    @Option(
+            names = "--recover",
+            paramLabel = "BACKUP",
+            description = "Replace the data of all nodes with this backup of the same cluster. The previous data is"
+                    + " moved aside.")
+    private @Nullable Path recoverFrom;
+
+    @Option(
+            names = "--tls",
+            negatable = true,
+            description = "Require TLS on all ports, using a generated CA. Default: the current setting, or"
+                    + " plaintext for a new cluster.")
+    private @Nullable Boolean tls;
+
+    @Option(
+            names = "--secure",
+            description = "Enable TLS and access control, and create the first operator token. Stays in effect"
+                    + " until the data is deleted.")
+    private boolean secure;
+
+    @Option(
+            names = "--all-apis",
+            negatable = true,
+            description = "Also serve DNS, the Consul API and the Eureka API, on one port per node starting at"
+                    + " 8601, 8501 and 8761. Default: the current setting, or off for a new cluster.")
+    private @Nullable Boolean allApis;
+
+    @Mixin
+    private BesideOldOption beside = new BesideOldOption();
+
+    @Mixin
+    private NoRestartOption restart = new NoRestartOption();
+
+    public ClusterUpCommand(CliSession session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (backup != null && recoverFrom != null) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", "--restore and --recover are mutually exclusive");
+        } else if (backup != null) {
+            restore(backup);
+        } else if (recoverFrom != null) {
+            recover(recoverFrom);
+        } else if (beside.isAllowed()) {
+            throw new CliException(CliExitCode.USAGE, "USAGE", "--beside-old requires --restore or --recover");
+        }
+        LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
+        try {
+            return start(cluster);
+        } catch (AccessRefusedException e) {
+            if (backup == null || cluster.spec().secure() || Boolean.FALSE.equals(tls)) {
+                throw e;
+            }
+            session.terminal().notice("The backup has access control enabled: restarting the cluster with --secure");
+            cluster.stopAll();
+            return start(LocalCluster.findOrCreate(
+                    session.stateFolder(), cluster.spec().secured(), session.clock()));
+        }
+    }
+
+    private int start(LocalCluster cluster) {
+        ClusterReport report =
+                new LocalNodeStarter(session, cluster).run(cluster.spec().nodes(), restart);
+        ObjectNode json = NodeJson.of(report);
+        if (cluster.spec().allApis()) {
+            ObjectNode apis = json.putObject("apis");
+            for (LocalApi api : LocalApi.values()) {
+                addresses(cluster, api).forEach(apis.putArray(api.key())::add);
+            }
+        }
+        session.print(json, () -> print(cluster, report));
+        return 0;
+    }
+
+    private static List<String> addresses(LocalCluster cluster, LocalApi api) {
+        return cluster.spec().nodes().stream()
+                .map(node -> {
+                    int port = api.port(node, System.getenv());
+                    return port == 0 ? node.httpAddress() : LocalNode.HOST + ':' + port;
+                })
+                .toList();
+    }
+
+    private void restore(Path file) throws IOException {
+        BackupCommand.verified(session, file);
+        LocalClusterSpec previous = plan();
+        // Each restore gets a new cluster id, so responses from one restored cluster cannot be mistaken for another's.
+        String clusterId = LocalClusterSpec.DEFAULT_CLUSTER_ID
+                + '-'
+                + UUID.randomUUID().toString().substring(0, 8);
+        LocalClusterSpec plan = new LocalClusterSpec(
+                previous.nodeCount(),
+                previous.portOffset(),
+                clusterId,
+                previous.tls(),
+                previous.secure(),
+                previous.allApis());
+        OfflineNodeCommand.Result result;
+        try (ProgressLine progress = session.progress()) {
+            result = LocalCluster.restore(
+                    session.stateFolder(),
+                    plan,
+                    NodeCommandLine.ofThisProcess(),
+                    session.nodeDistribution(),
+                    file.toAbsolutePath(),
+                    beside.isAllowed(),
+                    session.clock(),
+                    progress::step);
+        }
+        BackupCommand.requireSuccess(result);
+        if (!session.isJson()) {
+            session.terminal()
+                    .notice("Restored " + plan.nodeCount() + " nodes from " + file + ", cluster " + clusterId);
+        }
+    }
+
+    private void recover(Path file) throws IOException {
+        BackupCommand.verified(session, file);
+        LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
+        Map<String, OfflineNodeCommand.Result> results;
+        try (ProgressLine progress = session.progress()) {
+            results = cluster.runOffline(
+                    NodeCommandLine.ofThisProcess(),
+                    session.nodeDistribution(),
+                    OfflineNodeCommand.recover(file, beside.isAllowed()),
+                    progress::step);
+        }
+        results.forEach((node, result) -> {
+            BackupCommand.requireSuccess(result);
+            if (!session.isJson()) {
+                session.terminal().notice(node + ": " + result.message());
+            }
+        });
+    }
+
+    private LocalClusterSpec plan() {
+        Optional<LocalClusterSpec> existing = session.stateFolder().findSpec();
+        int nodeCount = nodes != null
+                ? nodes
+                : existing.map(LocalClusterSpec::nodeCount).orElse(DEFAULT_NODES);
+        int offset = portOffset != null
+                ? portOffset
+                : existing.map(LocalClusterSpec::portOffset).orElse(0);
+        String clusterId = existing.map(LocalClusterSpec::clusterId).orElse(LocalClusterSpec.DEFAULT_CLUSTER_ID);
+        boolean withTls = tls != null
+                ? tls
+                : secure || existing.map(LocalClusterSpec::tls).orElse(false);
+        return new LocalClusterSpec(
+                nodeCount,
+                offset,
+                clusterId,
+                withTls,
+                secure || existing.map(LocalClusterSpec::secure).orElse(false),
+                allApis != null
+                        ? allApis
+                        : existing.map(LocalClusterSpec::allApis).orElse(false));
+    }
+
+    private void print(LocalCluster cluster, ClusterReport report) {
+        Terminal terminal = session.terminal();
+        ColorMode style = terminal.style();
+        String leader = report.leader().orElse("unknown");
+        terminal.print(ClusterText.table(report));
+        terminal.print("");
+        terminal.print(style.paint(TextTone.GOOD, "The cluster is up") + ": the leader is " + leader + ". Files are in "
+                + cluster.root() + ".");
+        if (cluster.spec().allApis()) {
+            for (LocalApi api : LocalApi.values()) {
+                terminal.print(api.title() + ": " + String.join(", ", addresses(cluster, api)));
+            }
+        }
+        cluster.findCaFile()
+                .ifPresent(roots -> terminal.print(
+                        "TLS is required. registryctl finds the CA automatically; other clients need " + roots + "."));
+        cluster.findToken().ifPresent(token -> terminal.print(howToUse(cluster, token)));
+        terminal.print("");
+        terminal.print("Try next:");
+        Stream.of(
+                        "register payments --id p1 --endpoint http://127.0.0.1:8001 --ttl 300s",
+                        "discover payments",
+                        "cluster kill leader",
+                        "cluster status",
+                        "cluster down")
+                .forEach(command -> terminal.print("  " + session.suggest(command)));
+    }
+
+    private static List<String> howToUse(LocalCluster cluster, Path token) {
+        String url = "https://" + cluster.spec().nodes().get(0).httpAddress();
+        return List.of(
+                "Access control is enforced. registryctl and the examples read the operator token from " + token + '.',
+                "Paste it into " + url + "/ui, or:",
+                "  curl --cacert " + ShellQuoting.quote(cluster.findCaFile().orElseThrow())
+                        + " --oauth2-bearer \"$(cat " + ShellQuoting.quote(token) + ")\" " + url + "/v1/whoami");
+    }
+}

@@ -1,0 +1,150 @@
+package io.serviceregistry.cli.command.cluster;
+
+import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.MemberReport;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.option.NoRestartOption;
+import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.local.LocalNode;
+import io.serviceregistry.cli.local.LocalNodeProcess;
+import io.serviceregistry.cli.local.NodeCommandLine;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.time.PollingDeadline;
+import io.serviceregistry.client.NodeRole;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Starts nodes of the local cluster, waits until they are ready, and prints the progress. */
+final class LocalNodeStarter {
+    /** Default startup timeout. Three nodes start within seconds, but may need a minute on a busy machine. */
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(90);
+
+    private static final Duration INTERVAL = Duration.ofMillis(150);
+    private static final int LOG_TAIL_LINES = 3;
+    private static final int GRANTS_FEATURE_LEVEL = 4;
+
+    private final CliSession session;
+    private final LocalCluster cluster;
+    private final Set<String> printed = new HashSet<>();
+
+    LocalNodeStarter(CliSession session, LocalCluster cluster) {
+        this.session = session;
+        this.cluster = cluster;
+    }
+
+    /** Starts the given nodes unless they are running, and returns the cluster report once all of them are healthy. */
+    ClusterReport run(List<LocalNode> nodes, NoRestartOption restart) {
+        List<LocalNodeProcess> started = cluster.start(
+                nodes, NodeCommandLine.ofThisProcess(), session.nodeDistribution(), restart.supervision());
+        if (!started.isEmpty()) {
+            session.terminal()
+                    .notice("Starting "
+                            + started.stream()
+                                    .map(process -> process.node().id())
+                                    .collect(Collectors.joining(", "))
+                            + "; logs in " + cluster.root() + "/*/node.log");
+        }
+        return await(nodes.stream().map(LocalNode::id).collect(Collectors.toSet()), started);
+    }
+
+    /** Waits until the whole cluster is ready, without starting any node. */
+    ClusterReport awaitServing() {
+        Set<String> all = cluster.spec().nodes().stream().map(LocalNode::id).collect(Collectors.toSet());
+        printed.addAll(all);
+        return await(all, List.of());
+    }
+
+    private ClusterReport await(Set<String> awaited, List<LocalNodeProcess> started) {
+        try (ClusterInspector inspection = ClusterInspector.of(session, cluster)) {
+            Duration timeout = session.options().timeoutOr(DEFAULT_TIMEOUT);
+            PollingDeadline overall =
+                    PollingDeadline.of(session.clock(), Collections.max(List.of(DEFAULT_TIMEOUT, timeout)), INTERVAL);
+            PollingDeadline running = PollingDeadline.of(session.clock(), timeout, INTERVAL);
+            ClusterReport report;
+            do {
+                report = inspection.poll();
+                printProgress(report, awaited);
+                printRestarts(started);
+                throwIfAnyExited(started);
+                if (areServing(report, awaited)) {
+                    return inspection.compare();
+                }
+                if (isStarting(report, started)) { // JVM startup does not count against --timeout
+                    running = PollingDeadline.of(session.clock(), timeout, INTERVAL);
+                }
+            } while (!running.remaining().isNegative() && overall.pause());
+            throw new CliException(
+                    CliExitCode.UNAVAILABLE,
+                    "NOT_HEALTHY",
+                    "after " + overall.elapsed().toSeconds() + " s " + report.problem() + "; see the logs in "
+                            + cluster.root());
+        }
+    }
+
+    private static boolean isStarting(ClusterReport report, List<LocalNodeProcess> started) {
+        return report.members().stream()
+                .filter(member ->
+                        started.stream().anyMatch(process -> process.node().id().equals(member.id())))
+                .map(MemberReport::status)
+                .anyMatch(status -> status == null || status.header().role() == NodeRole.NOT_SERVING);
+    }
+
+    /** Returns whether the awaited nodes are healthy and there is a leader. If all nodes are awaited, the whole cluster must be ready. */
+    private boolean areServing(ClusterReport report, Set<String> awaited) {
+        if (awaited.size() == report.members().size()) {
+            return report.isServing() && (!cluster.spec().secure() || supportsGrants(report));
+        }
+        return report.leader().isPresent()
+                && report.members().stream()
+                        .filter(member -> awaited.contains(member.id()))
+                        .allMatch(MemberReport::healthy);
+    }
+
+    /**
+     * Returns whether all members are at the feature level for grants. A new cluster reaches that level shortly after it is ready, and the
+     * next command may create a token.
+     */
+    private static boolean supportsGrants(ClusterReport report) {
+        return report.members().stream()
+                .map(MemberReport::status)
+                .allMatch(status -> status != null && status.featureLevel() >= GRANTS_FEATURE_LEVEL);
+    }
+
+    private void printProgress(ClusterReport report, Set<String> awaited) {
+        for (MemberReport member : report.members()) {
+            if (awaited.contains(member.id()) && member.healthy() && printed.add(member.id())) {
+                session.terminal().notice("  " + member.id() + " is up: " + member.role());
+            }
+        }
+    }
+
+    private void printRestarts(List<LocalNodeProcess> started) {
+        for (LocalNodeProcess process : started) {
+            process.findSupervisorState()
+                    .filter(restarts -> restarts.count() > 0)
+                    .map(restarts -> "  " + process.node().id() + " exited with code " + restarts.lastExitCode()
+                            + " and is being restarted (" + restarts.count() + ')')
+                    .filter(printed::add)
+                    .ifPresent(session.terminal()::notice);
+        }
+    }
+
+    private void throwIfAnyExited(List<LocalNodeProcess> started) {
+        for (LocalNodeProcess process : started) {
+            if (process.isFullyStopped()) {
+                List<String> logTail = process.lastOutput(LOG_TAIL_LINES);
+                throw new CliException(
+                        CliExitCode.FAILED,
+                        "NODE_DIED",
+                        process.node().id() + " stopped while starting: "
+                                + (logTail.isEmpty() ? "no output" : String.join(" | ", logTail)) + " (log: "
+                                + process.log() + ")");
+            }
+        }
+    }
+}

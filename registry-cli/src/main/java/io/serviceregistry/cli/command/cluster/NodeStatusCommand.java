@@ -1,0 +1,98 @@
+package io.serviceregistry.cli.command.cluster;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.command.common.CliCredentials;
+import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.json.NodeJson;
+import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.cli.output.text.NodeText;
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The {@code status} command, which prints the status that each node reports about itself. */
+@Command(
+        name = "status",
+        description = {
+            "Show the status of each node.",
+            "Works without a quorum. Exits with 0 if all nodes respond and are ready, with 7 if any"
+                    + " node denies access, and with 4 otherwise."
+        })
+public final class NodeStatusCommand implements Callable<Integer> {
+    private final CliSession session;
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "HOST:PORT",
+            description = "gRPC addresses of the nodes to query. Default: all known nodes.")
+    private List<String> nodes = new ArrayList<>();
+
+    public NodeStatusCommand(CliSession session) {
+        this.session = session;
+    }
+
+    @Override
+    public Integer call() {
+        List<String> addresses = nodes.isEmpty() ? session.allAddresses() : nodes;
+        Map<String, NodeStatus> statuses = new LinkedHashMap<>();
+        Map<String, String> errors = new LinkedHashMap<>();
+        Set<String> denied = new HashSet<>();
+        CliCredentials credentials = nodes.isEmpty()
+                ? session.credentialsResolver().forDefaultNodes()
+                : session.credentialsResolver().of(nodes);
+        try (RegistryClient client = session.connectToEach(addresses, credentials)) {
+            Map<String, CompletableFuture<NodeStatus>> requests = new LinkedHashMap<>();
+            addresses.forEach(address -> requests.put(address, client.async().status(address)));
+            requests.forEach((address, response) -> {
+                try {
+                    statuses.put(address, response.join());
+                } catch (CompletionException e) {
+                    if (!(e.getCause() instanceof RegistryException failure)) {
+                        throw e;
+                    }
+                    if (failure instanceof AccessRefusedException) {
+                        denied.add(address);
+                    }
+                    errors.put(address, String.valueOf(failure.getMessage()));
+                }
+            });
+        }
+        session.print(json(addresses, statuses, errors), () -> {
+            session.terminal().print(NodeText.table(addresses, statuses, denied));
+            errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
+        });
+        if (!denied.isEmpty()) {
+            return CliExitCode.REFUSED.number();
+        }
+        boolean allReady = errors.isEmpty() && statuses.values().stream().allMatch(NodeStatus::ready);
+        return (allReady ? CliExitCode.OK : CliExitCode.UNAVAILABLE).number();
+    }
+
+    private static ObjectNode json(
+            List<String> addresses, Map<String, NodeStatus> statuses, Map<String, String> errors) {
+        ObjectNode json = WriteResultJson.empty();
+        ArrayNode list = json.putArray("nodes");
+        for (String address : addresses) {
+            NodeStatus response = statuses.get(address);
+            list.add(
+                    response == null
+                            ? NodeJson.unreachable(address, errors.getOrDefault(address, ""))
+                            : NodeJson.of(address, response));
+        }
+        return json;
+    }
+}

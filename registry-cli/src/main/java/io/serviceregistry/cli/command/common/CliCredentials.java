@@ -1,0 +1,35 @@
+package io.serviceregistry.cli.command.common;
+
+import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.RegistryClient;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The TLS settings and the token with which {@code registryctl} connects to nodes.
+ *
+ * @param tls the TLS settings, or null for plaintext
+ * @param tokenFile the file that contains the token, or null
+ * @param token the token if it does not come from a regular file, or null
+ */
+public record CliCredentials(
+        @Nullable ClientTls tls,
+        @Nullable Path tokenFile,
+        @Nullable String token) {
+    public RegistryClient.Builder applyTo(RegistryClient.Builder client) {
+        if (tls != null) {
+            client.tls(tls);
+        }
+        if (tokenFile != null) {
+            client.tokenFile(tokenFile);
+        }
+        String text = token;
+        return text == null ? client : client.token(() -> text);
+    }
+
+    /** Returns a description that omits the token. */
+    @Override
+    public String toString() {
+        return "Credentials[" + tls + ']';
+    }
+}

@@ -1,0 +1,55 @@
+package io.serviceregistry.cli.command.common;
+
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.WatchState;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Produces the messages that report a watch's disconnects and reconnects. Each failure reason is reported once per outage, because without
+ * a quorum a watch may switch between reachable nodes for hours.
+ */
+public final class WatchStatusMessages {
+    /** Time without failures after which an outage counts as over. During an outage a watch switches nodes about every ten seconds. */
+    static final Duration RESET_AFTER = Duration.ofMinutes(1);
+
+    private final CliClock clock;
+    private final Set<ErrorReason> reported = EnumSet.noneOf(ErrorReason.class);
+    private long lastFailureNanos;
+    private boolean wasConnected;
+    private boolean disconnectReported; // a disconnect was printed, but no reconnect yet
+
+    public WatchStatusMessages(CliClock clock) {
+        this.clock = clock;
+    }
+
+    /** Returns the message to print for a new watch state, or empty if there is nothing new to report. */
+    public Optional<String> line(WatchState current) {
+        if (current instanceof WatchState.Following following) {
+            boolean reconnected = disconnectReported;
+            wasConnected = true;
+            disconnectReported = false;
+            return reconnected ? Optional.of("watch resumed on " + following.node()) : Optional.empty();
+        }
+        return current instanceof WatchState.Connecting connecting && wasConnected
+                ? Optional.ofNullable(connecting.cause()).flatMap(this::onFailure)
+                : Optional.empty();
+    }
+
+    private Optional<String> onFailure(RegistryException cause) {
+        long now = clock.monotonicNanos();
+        if (now - lastFailureNanos >= RESET_AFTER.toNanos()) {
+            reported.clear();
+        }
+        lastFailureNanos = now;
+        if (!reported.add(cause.reason())) {
+            return Optional.empty();
+        }
+        disconnectReported = true;
+        return Optional.of(cause.getMessage() + "; trying another node");
+    }
+}

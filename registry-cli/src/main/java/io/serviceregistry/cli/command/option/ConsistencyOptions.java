@@ -1,0 +1,71 @@
+package io.serviceregistry.cli.command.option;
+
+import io.serviceregistry.client.ReadOptions;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options {@code --consistency} and {@code --max-age}, which set the consistency level of a read. */
+public final class ConsistencyOptions {
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
+    @Option(
+            names = "--consistency",
+            paramLabel = "linearizable|local|at-least=REV",
+            converter = Converter.class,
+            description = {
+                "Read consistency level.",
+                "linearizable (default): includes every previously acknowledged write.",
+                "at-least=REV: includes at least this revision.",
+                "local: reads one node's state, even without a quorum, and reports how stale it may be."
+            })
+    private ReadOptions read = ReadOptions.linearizable();
+
+    @Option(
+            names = "--max-age",
+            paramLabel = "DURATION",
+            description = "Maximum staleness of a local read. Fails if the data may be older.")
+    private @Nullable Duration maxAge;
+
+    public ReadOptions options() {
+        if (maxAge == null) {
+            return read;
+        }
+        try {
+            return new ReadOptions(read.consistency(), read.minRevision(), maxAge);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    java.util.Objects.requireNonNull(command).commandLine(), "--max-age needs --consistency local", e);
+        }
+    }
+
+    /** Parses {@code linearizable}, {@code local} or {@code at-least=REV}. */
+    static final class Converter implements ITypeConverter<ReadOptions> {
+        private static final String AT_LEAST = "at-least=";
+
+        @Override
+        public ReadOptions convert(String value) {
+            if (value.equals("linearizable")) {
+                return ReadOptions.linearizable();
+            }
+            if (value.equals("local")) {
+                return ReadOptions.local();
+            }
+            try {
+                if (value.startsWith(AT_LEAST)) {
+                    return ReadOptions.atLeast(Long.parseLong(value.substring(AT_LEAST.length())));
+                }
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException("'" + value + "' has no valid revision (expected: at-least=NUMBER)");
+            }
+            throw new TypeConversionException(
+                    "'" + value + "' is not a consistency level (expected: linearizable, local, or at-least=REV)");
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.serviceregistry.cli.compose;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+
+/** Injects faults into the containers of nodes, and reverts them. Not thread-safe. */
+public final class ContainerFaultInjector {
+    private static final String NETWORKS = "{{range $name, $network := .NetworkSettings.Networks}}{{$name}}\n{{end}}";
+    private static final String PACKET_LOSS_RULE =
+            " INPUT ! -i lo -m statistic --mode random --probability 0.33 -j DROP";
+    private static final String ENVIRONMENT = "{{range .Config.Env}}{{.}}\n{{end}}";
+    private static final String AUTO_REPLACE = "REGISTRY_MEMBERSHIP_AUTO_REPLACE=true";
+    private static final int MIN_NODES_TO_RECOVER = 3;
+
+    private final Map<ComposeNode, NodeVolume> volumes = new HashMap<>();
+    private final ExternalProgram docker;
+    private final ExternalProgram nsenter;
+
+    ContainerFaultInjector(ExternalProgram docker, ExternalProgram nsenter) {
+        this.docker = docker;
+        this.nsenter = nsenter;
+    }
+
+    /** Returns the reason why a fault cannot be injected into these nodes, or empty if it can. Changes no file. */
+    public Optional<String> unsupportedReason(ContainerFault fault, List<ComposeNode> nodes) {
+        if (fault.losesData() && nodes.size() < MIN_NODES_TO_RECOVER) {
+            return Optional.of(
+                    "a cluster of fewer than " + MIN_NODES_TO_RECOVER + " nodes cannot restore a node's data");
+        }
+        try {
+            if (fault == ContainerFault.LOSS) {
+                dropPackets(nodes.get(0)).run();
+            }
+            if (fault == ContainerFault.WIPE) {
+                nodes.forEach(this::requireAutoReplace);
+            }
+            if (fault.changesDisk()) {
+                nodes.forEach(this::volume);
+            }
+            return Optional.empty();
+        } catch (ComposeException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void requireAutoReplace(ComposeNode node) {
+        if (docker.runChecked("inspect", "--format", ENVIRONMENT, node.container())
+                .lines()
+                .noneMatch(AUTO_REPLACE::equals)) {
+            throw new ComposeException("the environment of " + node.id() + " lacks " + AUTO_REPLACE);
+        }
+    }
+
+    private NodeVolume volume(ComposeNode node) {
+        return volumes.computeIfAbsent(node, key -> NodeVolume.of(docker, key));
+    }
+
+    /** Injects a fault, and returns an action that reverts it. The action must be run exactly once. */
+    public Runnable inject(ContainerFault fault, ComposeNode node, RandomGenerator random) {
+        String container = node.container();
+        switch (fault) {
+            case KILL -> {
+                return kill(node);
+            }
+            case PAUSE -> {
+                docker.runChecked("pause", container);
+                return () -> docker.runChecked("unpause", container);
+            }
+            case DISCONNECT -> {
+                List<String> networks = docker.runChecked("inspect", "--format", NETWORKS, container)
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .toList();
+                networks.forEach(network -> docker.runChecked("network", "disconnect", network, container));
+                // Restore the service name as an alias, because Docker drops network aliases on disconnect.
+                return () -> networks.forEach(network ->
+                        docker.runChecked("network", "connect", "--alias", node.service(), network, container));
+            }
+            case LOSS -> {
+                return dropPackets(node);
+            }
+            case TEAR -> {
+                return killAndChange(node, volume -> volume.tearLog(random));
+            }
+            case DAMAGE -> {
+                return killAndChange(node, volume -> volume.damageLog(random));
+            }
+            case WIPE -> {
+                return killAndChange(node, NodeVolume::wipe);
+            }
+        }
+        throw new IllegalArgumentException("fault: " + fault + " (expected: a known one)");
+    }
+
+    private Runnable kill(ComposeNode node) {
+        docker.runChecked("kill", node.container());
+        return () -> docker.runChecked("start", node.container());
+    }
+
+    private Runnable killAndChange(ComposeNode node, Consumer<NodeVolume> change) {
+        NodeVolume volume = volume(node);
+        Runnable restart = kill(node);
+        try {
+            docker.runChecked("wait", node.container());
+            change.accept(volume);
+            return restart;
+        } catch (RuntimeException e) {
+            restart.run();
+            throw e;
+        }
+    }
+
+    private Runnable dropPackets(ComposeNode node) {
+        String process = docker.runChecked("inspect", "--format", "{{.State.Pid}}", node.container())
+                .strip();
+        iptables(process, "-I");
+        return () -> iptables(process, "-D");
+    }
+
+    private void iptables(String process, String action) {
+        nsenter.runChecked(("-t " + process + " -n iptables -w " + action + PACKET_LOSS_RULE).split(" "));
+    }
+}

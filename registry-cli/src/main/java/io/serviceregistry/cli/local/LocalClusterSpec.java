@@ -1,0 +1,90 @@
+package io.serviceregistry.cli.local;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The size, ports and security settings of a local cluster. The size is fixed once the cluster exists, because every node stores the member
+ * list. The ports change only if all nodes are moved together.
+ *
+ * @param nodeCount 3 or 5
+ * @param portOffset the number added to every port
+ * @param clusterId the cluster id, also fixed
+ * @param tls whether the nodes require TLS; can change while all nodes are stopped
+ * @param secure whether access control is enforced; cannot be turned off, because it is recorded in the replicated state
+ * @param allApis whether the nodes serve every {@link LocalApi}; can change while all nodes are stopped
+ */
+public record LocalClusterSpec(
+        int nodeCount, int portOffset, String clusterId, boolean tls, boolean secure, boolean allApis) {
+    /** The cluster id of a local cluster that was not restored from a backup. */
+    public static final String DEFAULT_CLUSTER_ID = "local";
+
+    static final int MAX_NODES = 5;
+    private static final int MAX_PORT_OFFSET = 57_000; // keeps every port below 65,536
+
+    /** Describes a new, empty cluster with the default cluster id. */
+    public LocalClusterSpec(int nodeCount, int portOffset) {
+        this(nodeCount, portOffset, DEFAULT_CLUSTER_ID);
+    }
+
+    /** Describes a cluster without TLS. */
+    public LocalClusterSpec(int nodeCount, int portOffset, String clusterId) {
+        this(nodeCount, portOffset, clusterId, false);
+    }
+
+    /** Describes a cluster that does not enforce access control. */
+    public LocalClusterSpec(int nodeCount, int portOffset, String clusterId, boolean tls) {
+        this(nodeCount, portOffset, clusterId, tls, false, false);
+    }
+
+    public LocalClusterSpec {
+        if (secure && !tls) {
+            throw new IllegalArgumentException("a secure cluster requires TLS, until 'cluster down --delete-data'");
+        }
+        if (nodeCount != 3 && nodeCount != 5) {
+            throw new IllegalArgumentException("nodes: " + nodeCount + " (expected: 3 or 5)");
+        }
+        if (portOffset < 0 || portOffset > MAX_PORT_OFFSET) {
+            throw new IllegalArgumentException(
+                    "port offset: " + portOffset + " (expected: 0.." + MAX_PORT_OFFSET + ')');
+        }
+        int excess = LocalApi.EUREKA.port(new LocalNode(nodeCount, portOffset)) - LocalApi.MAX_PORT;
+        if (allApis && excess > 0) {
+            throw new IllegalArgumentException(
+                    "port offset: " + portOffset + " (expected with --all-apis: 0.." + (portOffset - excess) + ')');
+        }
+    }
+
+    /** Returns a copy with a different port offset. */
+    public LocalClusterSpec withPortOffset(int otherPortOffset) {
+        return new LocalClusterSpec(nodeCount, otherPortOffset, clusterId, tls, secure, allApis);
+    }
+
+    /** Returns a copy with TLS required or disabled. */
+    public LocalClusterSpec withTls(boolean required) {
+        return new LocalClusterSpec(nodeCount, portOffset, clusterId, required, secure, allApis);
+    }
+
+    /** Returns a copy with TLS required and access control enforced. */
+    public LocalClusterSpec secured() {
+        return new LocalClusterSpec(nodeCount, portOffset, clusterId, true, true, allApis);
+    }
+
+    /** Returns a copy with the optional APIs enabled or disabled. */
+    public LocalClusterSpec withAllApis(boolean enabled) {
+        return new LocalClusterSpec(nodeCount, portOffset, clusterId, tls, secure, enabled);
+    }
+
+    /** Returns the nodes, sorted by id. */
+    public List<LocalNode> nodes() {
+        return IntStream.rangeClosed(1, nodeCount)
+                .mapToObj(number -> new LocalNode(number, portOffset))
+                .toList();
+    }
+
+    /** Returns the node with the given id, or empty if there is none. */
+    public Optional<LocalNode> findNode(String id) {
+        return nodes().stream().filter(node -> node.id().equals(id)).findFirst();
+    }
+}

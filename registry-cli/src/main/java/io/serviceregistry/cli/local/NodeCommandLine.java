@@ -1,0 +1,44 @@
+package io.serviceregistry.cli.local;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Builds the command line of a local node. The launcher script chooses the JVM flags, so a local node runs like an installed one.
+ *
+ * @param javaHome the JDK or JRE that runs the node
+ * @param launcher the script {@code bin/registry-node}
+ */
+public record NodeCommandLine(Path javaHome, Path launcher) {
+    /** Uses the Java installation that runs registryctl, and the launcher that {@code bin/registryctl} has found. */
+    public static NodeCommandLine ofThisProcess() {
+        return new NodeCommandLine(
+                Path.of(System.getProperty("java.home", "")),
+                Path.of(System.getProperty("registryctl.node-launcher", "registry-node")));
+    }
+
+    /** Returns the command that starts the node. */
+    List<String> command(NodeFolder folder) {
+        return command(folder.lib(), folder.config());
+    }
+
+    /** Returns the command that runs an offline operation on the data directory of a stopped node. */
+    List<String> offlineCommand(Path lib, Path config, List<String> arguments) {
+        List<String> command = command(lib, config);
+        command.addAll(arguments);
+        return command;
+    }
+
+    /** Runs the launcher through bash, because env would treat a launcher path that contains "=" as a variable assignment. */
+    private List<String> command(Path lib, Path config) {
+        return new ArrayList<>(List.of(
+                "/usr/bin/env",
+                "JAVA_HOME=" + javaHome,
+                "REGISTRYCTL_NODE_JARS=" + lib,
+                "bash",
+                launcher.toString(),
+                "--config",
+                config.toString()));
+    }
+}

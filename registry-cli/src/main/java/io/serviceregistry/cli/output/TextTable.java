@@ -1,0 +1,82 @@
+package io.serviceregistry.cli.output;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** A text table with a header and aligned columns. Color codes do not count towards the width of a cell. */
+public final class TextTable {
+    private static final String GAP = "  ";
+
+    private final List<String> headers;
+    private final List<List<Cell>> rows = new ArrayList<>();
+
+    /** Creates an empty table with the given column headers. */
+    public TextTable(String... headers) {
+        this.headers = List.of(headers);
+    }
+
+    /** Adds a row, which must have one cell per column. */
+    public TextTable row(Cell... cells) {
+        if (cells.length != headers.size()) {
+            throw new IllegalArgumentException("cells: " + cells.length + " (expected: " + headers.size() + ')');
+        }
+        rows.add(List.of(cells));
+        return this;
+    }
+
+    /** Adds a row of uncolored cells. */
+    public TextTable row(String... cells) {
+        Cell[] plain = new Cell[cells.length];
+        for (int i = 0; i < cells.length; i++) {
+            plain[i] = Cell.of(cells[i]);
+        }
+        return row(plain);
+    }
+
+    /** Renders the table, header first, without trailing spaces. */
+    public List<String> lines(ColorMode style) {
+        int[] widths = new int[headers.size()];
+        for (int column = 0; column < widths.length; column++) {
+            widths[column] = headers.get(column).length();
+            for (List<Cell> row : rows) {
+                widths[column] = Math.max(widths[column], row.get(column).text().length());
+            }
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                style.paint(TextTone.STRONG, line(headers.stream().map(Cell::of).toList(), widths, ColorMode.PLAIN)));
+        rows.forEach(row -> lines.add(line(row, widths, style)));
+        return lines;
+    }
+
+    private static String line(List<Cell> cells, int[] widths, ColorMode style) {
+        StringBuilder line = new StringBuilder();
+        int padding = 0;
+        for (int column = 0; column < widths.length; column++) {
+            Cell cell = cells.get(column);
+            if (!cell.text().isEmpty()) {
+                line.append(" ".repeat(padding)).append(style.paint(cell.tone(), cell.text()));
+                padding = 0;
+            }
+            padding += widths[column] - cell.text().length() + GAP.length();
+        }
+        return line.toString();
+    }
+
+    /**
+     * A cell of a table row.
+     *
+     * @param text the content, in which control characters are escaped
+     * @param tone the color or emphasis on a terminal
+     */
+    public record Cell(String text, TextTone tone) {
+        public Cell {
+            text = TerminalEscaper.escape(text);
+        }
+
+        /** Returns an uncolored cell. */
+        public static Cell of(String text) {
+            return new Cell(text, TextTone.PLAIN);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.serviceregistry.cli.output.json;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.ServiceInstances;
+import io.serviceregistry.client.ServiceSummary;
+import java.util.List;
+
+/** Formats the results of {@code discover} and {@code services} as JSON. */
+public final class ServiceJson {
+    private ServiceJson() {}
+
+    /** Returns the output of {@code discover}. The key {@code empty_reason} is present if and only if no instance matches. */
+    public static ObjectNode of(String namespace, ServiceInstances found) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("service", found.service());
+        json.put("namespace", namespace);
+        putHeader(json, found.header());
+        json.put("total", found.total());
+        json.put("matching", found.matching());
+        json.put("held", found.held());
+        json.put("spilled_over", found.spilledOver());
+        json.put("next_page_token", found.hasNext() ? found.nextPageToken() : null);
+        found.whyEmpty().ifPresent(reason -> json.put("empty_reason", reason.name()));
+        ArrayNode instances = json.putArray("instances");
+        found.instances().forEach(instance -> instances.add(InstanceJson.of(instance)));
+        return json;
+    }
+
+    /** Returns the output of {@code services}. */
+    public static ObjectNode of(String namespace, AnswerHeader header, List<ServiceSummary> summaries) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("namespace", namespace);
+        putHeader(json, header);
+        ArrayNode services = json.putArray("services");
+        for (ServiceSummary summary : summaries) {
+            ObjectNode service = services.addObject();
+            service.put("service", summary.service());
+            service.put("total", summary.total());
+            service.put("healthy", summary.healthy());
+            service.put("held", summary.held());
+            service.put("modified_revision", summary.modifiedRevision());
+            ObjectNode counts = service.putObject("counts");
+            summary.counts().forEach((status, count) -> counts.put(status.name(), count));
+        }
+        return json;
+    }
+
+    /** Returns a new JSON object with the revision, log index, node and age from a response header. */
+    static ObjectNode header(AnswerHeader header) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        putHeader(json, header);
+        return json;
+    }
+
+    private static void putHeader(ObjectNode json, AnswerHeader header) {
+        json.put("revision", header.revision());
+        json.put("log_index", header.logIndex());
+        json.put("node", header.nodeId());
+        if (header.age() != null) {
+            json.put("age_millis", header.age().toMillis());
+        }
+        if (header.isAgeUnknown()) {
+            json.put("age_unknown", true);
+        }
+    }
+}

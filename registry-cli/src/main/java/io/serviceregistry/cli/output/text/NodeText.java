@@ -1,0 +1,85 @@
+package io.serviceregistry.cli.output.text;
+
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.TextTable;
+import io.serviceregistry.cli.output.TextTable.Cell;
+import io.serviceregistry.cli.output.TextTone;
+import io.serviceregistry.client.NodeStatus;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** Formats the status that nodes report about themselves as human-readable text. */
+public final class NodeText {
+    private NodeText() {}
+
+    /** Returns a table with one row per address. A node that did not respond is shown as not ready. */
+    public static TextTable table(List<String> addresses, Map<String, NodeStatus> statuses, Set<String> denied) {
+        TextTable table = new TextTable(
+                "ADDRESS",
+                "NODE",
+                "ROLE",
+                "READY",
+                "TERM",
+                "LOG INDEX",
+                "REVISION",
+                "SERVICES",
+                "INSTANCES",
+                "LEASES",
+                "UPTIME",
+                "VERSION",
+                "LEVEL");
+        for (String address : addresses) {
+            NodeStatus status = statuses.get(address);
+            if (status == null) {
+                table.row(
+                        Cell.of(address),
+                        Cell.of("-"),
+                        Cell.of("-"),
+                        new Cell(denied.contains(address) ? "refuses this caller" : "no answer", TextTone.BAD),
+                        Cell.of("-"),
+                        Cell.of("-"),
+                        Cell.of("-"),
+                        Cell.of("-"),
+                        Cell.of("-"),
+                        Cell.of("-"),
+                        Cell.of("-"),
+                        Cell.of("-"),
+                        Cell.of("-"));
+                continue;
+            }
+            table.row(
+                    Cell.of(address),
+                    Cell.of(status.header().nodeId()),
+                    Cell.of(status.header().role().name().toLowerCase(Locale.ROOT)),
+                    ready(status),
+                    Cell.of(Long.toString(status.term())),
+                    Cell.of(Long.toString(status.header().logIndex())),
+                    Cell.of(Long.toString(status.header().revision())),
+                    Cell.of(Long.toString(status.services())),
+                    Cell.of(Long.toString(status.instances())),
+                    Cell.of(Long.toString(status.leases())),
+                    Cell.of(HumanDuration.format(status.uptime())),
+                    Cell.of(status.version()),
+                    level(status));
+        }
+        return table;
+    }
+
+    /** Returns a cell with the active feature level, followed by the node's highest supported level if that is higher. */
+    static Cell level(NodeStatus status) {
+        return status.supportedFeatureLevel() > status.featureLevel()
+                ? new Cell(status.featureLevel() + " of " + status.supportedFeatureLevel(), TextTone.ATTENTION)
+                : Cell.of(Integer.toString(status.featureLevel()));
+    }
+
+    private static Cell ready(NodeStatus status) {
+        if (!status.ready()) {
+            return new Cell("no: " + status.notReadyReason(), TextTone.BAD);
+        }
+        return status.diskSlow().isZero()
+                ? new Cell("yes", TextTone.GOOD)
+                : new Cell("yes, disk slow for " + HumanDuration.format(status.diskSlow()), TextTone.BAD);
+    }
+}

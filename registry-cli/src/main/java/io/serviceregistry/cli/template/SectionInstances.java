@@ -1,0 +1,25 @@
+package io.serviceregistry.cli.template;
+
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.ServiceSnapshot;
+import java.util.List;
+
+/**
+ * The instances that a section of a template selects.
+ *
+ * @param registered the selected instances in any status
+ * @param healthy the selected instances that may receive traffic
+ */
+record SectionInstances(List<InstanceKey> registered, List<InstanceSpec> healthy) {
+    static SectionInstances of(ServiceSnapshot snapshot) {
+        return new SectionInstances(
+                snapshot.all().stream().map(Instance::key).toList(),
+                snapshot.healthy().stream().map(Instance::spec).toList());
+    }
+
+    static SectionInstances ofHealthy(List<InstanceSpec> healthy) {
+        return new SectionInstances(healthy.stream().map(InstanceSpec::key).toList(), healthy);
+    }
+}

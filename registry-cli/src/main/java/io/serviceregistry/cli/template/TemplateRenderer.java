@@ -1,0 +1,56 @@
+package io.serviceregistry.cli.template;
+
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.ViewQuery;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Renders all template files from the current service views. Not thread-safe. */
+public final class TemplateRenderer {
+    private final Map<Path, FileTemplate> templates;
+    private final Function<ViewQuery, ServiceSnapshot> views;
+    private final Consumer<String> warnings;
+    private Set<String> warned = Set.of();
+    private Map<ViewQuery, ServiceSnapshot> rendered = Map.of();
+    private Map<Path, String> texts = Map.of();
+
+    /** Creates a renderer for {@code templates}, keyed by output file. Each warning is reported only once while its cause persists. */
+    public TemplateRenderer(
+            Map<Path, FileTemplate> templates, Function<ViewQuery, ServiceSnapshot> views, Consumer<String> warnings) {
+        this.templates = templates;
+        this.views = views;
+        this.warnings = warnings;
+    }
+
+    /** Returns the rendered text of each file, or empty until every view has synced once. Views keep their data during later outages. */
+    public Optional<Map<Path, String>> tryRender() {
+        Map<ViewQuery, ServiceSnapshot> known = new HashMap<>();
+        templates
+                .values()
+                .forEach(template -> template.queries().forEach(query -> known.computeIfAbsent(query, views)));
+        if (known.values().stream().anyMatch(snapshot -> snapshot.source() == ServiceSnapshot.Source.NONE)) {
+            return Optional.empty();
+        }
+        if (!known.equals(rendered)) { // cheap: an unchanged snapshot is the same object
+            Map<Path, String> output = new LinkedHashMap<>();
+            Set<String> current = new LinkedHashSet<>();
+            templates.forEach((file, template) -> output.put(
+                    file,
+                    template.render(
+                            query -> SectionInstances.of(Objects.requireNonNull(known.get(query))), current::add)));
+            current.stream().filter(warning -> !warned.contains(warning)).forEach(warnings);
+            warned = current;
+            texts = output;
+            rendered = known;
+        }
+        return Optional.of(texts);
+    }
+}

@@ -1,0 +1,62 @@
+package io.serviceregistry.cli.template;
+
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.InstanceWatch;
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.WatchState;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Watches the instances that one section of a template selects. It is closed with its client. Not thread-safe. */
+public final class TemplateSectionWatch {
+    private final Supplier<ServiceSnapshot> current;
+    private final Supplier<WatchState> state;
+    private final Consumer<Duration> awaitSynced;
+
+    private TemplateSectionWatch(
+            Supplier<ServiceSnapshot> current, Supplier<WatchState> state, Consumer<Duration> awaitSynced) {
+        this.current = current;
+        this.state = state;
+        this.awaitSynced = awaitSynced;
+    }
+
+    /** Starts watching one service, or all services of the namespace if the query has no service name. */
+    public static TemplateSectionWatch open(RegistryClient client, ViewQuery query, CliClock clock) {
+        if (!query.service().isEmpty()) {
+            ServiceView view = client.view(query);
+            return new TemplateSectionWatch(view::current, view::state, view::awaitSynced);
+        }
+        InstanceWatch watch = client.watch(new WatchQuery(
+                query.namespace(), List.of(), InstanceFilter.ALL, query.selector(), ReadOptions.linearizable()));
+        NamespaceSnapshots snapshots = new NamespaceSnapshots();
+        return new TemplateSectionWatch(
+                () -> snapshots.of(watch.current(), clock.monotonicNanos()), watch::state, watch::awaitSynced);
+    }
+
+    /** Returns the current snapshot, which is the same object until an instance changes. */
+    public ServiceSnapshot current() {
+        return current.get();
+    }
+
+    public WatchState state() {
+        return state.get();
+    }
+
+    /** Returns true if the watch is connected to a node and receiving changes. */
+    public boolean isConnected() {
+        return state() instanceof WatchState.Following;
+    }
+
+    /** Waits for the first snapshot; throws as {@code ServiceView.awaitSynced} does. */
+    public void awaitSynced(Duration timeout) {
+        awaitSynced.accept(timeout);
+    }
+}

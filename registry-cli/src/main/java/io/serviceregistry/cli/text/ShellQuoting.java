@@ -1,0 +1,20 @@
+package io.serviceregistry.cli.text;
+
+import java.util.regex.Pattern;
+
+/** Quotes text as a single word for a POSIX shell. */
+public final class ShellQuoting {
+    private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_@%+:,./-]+");
+
+    private ShellQuoting() {}
+
+    /** Returns the text as one shell word, quoted only if it contains special characters. */
+    public static String quoteIfNeeded(Object text) {
+        return PLAIN.matcher(text.toString()).matches() ? text.toString() : quote(text);
+    }
+
+    /** Returns the text as one single-quoted shell word. */
+    public static String quote(Object text) {
+        return '\'' + text.toString().replace("'", "'\\''") + '\'';
+    }
+}

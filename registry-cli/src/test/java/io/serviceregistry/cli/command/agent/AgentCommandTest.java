@@ -1,0 +1,47 @@
+package io.serviceregistry.cli.command.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.cli.command.RegistryCtl;
+import io.serviceregistry.cli.command.common.ProcessContext;
+import io.serviceregistry.cli.testkit.ManualClock;
+import io.serviceregistry.cli.testkit.RecordingTerminal;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AgentCommandTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        --validate --config ~/good.yaml | 0 | instances: 1, errors: 0
+        --validate --config ~ | 2 | bad.yaml:2: the key id is missing
+        --validate --config ~ -o json | 2 | {"instances":1,"mistakes":["
+        --config ~/absent | 2 | no such file or folder
+        --validate | 2 | needs --config
+        --drain 1s | 2 | specify --config
+        --api-port 0 --state-file ~/absent/state | 2 | a writable folder
+        --api-port 70000 | 2 | 0 to 65535
+        --api-port 0 --api-token-file ~/bad.yaml | 2 | one word
+        """)
+    void validatesFilesAndOptionsOffline(String options, int exitCode, String expected, @TempDir Path folder)
+            throws IOException {
+        Files.writeString(folder.resolve("good.yaml"), "services:\n- {service: web, id: 1}");
+        Files.writeString(folder.resolve("bad.yaml"), "services:\n- service: db");
+        RecordingTerminal printed = new RecordingTerminal();
+        String[] words = Stream.of(("agent " + options).split(" "))
+                .map(word -> word.replace("~", folder.toString()))
+                .toArray(String[]::new);
+
+        int code = RegistryCtl.commandLine(new ProcessContext(
+                        Map.of(), null, "registryctl", folder, printed.terminal(), new ManualClock()))
+                .execute(words);
+
+        assertThat(printed.out() + printed.err()).contains(expected);
+        assertThat(code).isEqualTo(exitCode);
+    }
+}

@@ -1,0 +1,77 @@
+package io.serviceregistry.cli.command.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import io.serviceregistry.cli.command.RegistryCtl;
+import io.serviceregistry.cli.command.common.ProcessContext;
+import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.local.LocalClusterFolder;
+import io.serviceregistry.cli.local.LocalClusterSpec;
+import io.serviceregistry.cli.testkit.ManualClock;
+import io.serviceregistry.cli.testkit.RecordingTerminal;
+import io.serviceregistry.client.testkit.ScriptedNode;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ClusterStatusCommandIntegrationTest {
+
+    /** Delays responses to simulate a busy machine. */
+    private static final Executor DELAYED = CompletableFuture.delayedExecutor(1_500, TimeUnit.MILLISECONDS);
+
+    @TempDir
+    private Path directory;
+
+    private final RecordingTerminal terminal = new RecordingTerminal();
+
+    @Test
+    void slowNodeIsHealthyIfItRespondsWithinTheTimeout() {
+        try (ScriptedNode node = new ScriptedNode("n1")) {
+            node.members(node);
+            node.script(request -> CompletableFuture.supplyAsync(() -> node.defaultResponse(request), DELAYED)
+                    .join());
+            run("cluster", "status", "--address", node.address(), "--timeout", "60s", "-o", "json");
+            assertThat(terminal.out()).contains("\"role\":\"leader\"").contains("\"healthy\":true");
+        }
+    }
+
+    @Test
+    void queriesOtherNodesThatUseThePortsOfAStoppedLocalCluster() {
+        try (ScriptedNode node = new ScriptedNode("n1")) {
+            node.members(node);
+            int port = Integer.parseInt(node.address().replaceAll(".*:", ""));
+            LocalClusterSpec samePorts = new LocalClusterSpec(3, port - 7401);
+            LocalCluster.findOrCreate(new LocalClusterFolder(directory), samePorts, new ManualClock());
+            run("cluster", "status", "--dir", directory.toString(), "--address", "127.0.0.1:" + port);
+            assertThat(terminal.out()).contains("leader").doesNotContain("stopped");
+        }
+    }
+
+    @Test
+    void waitsUntilTheClusterIsHealthy() {
+        try (ScriptedNode node = new ScriptedNode("n1")) {
+            AtomicInteger requests = new AtomicInteger();
+            node.members(node);
+            node.script(request -> {
+                if (requests.incrementAndGet() < 5) {
+                    return Status.FAILED_PRECONDITION.asRuntimeException(); // a status that the client does not retry
+                }
+                return node.defaultResponse(request);
+            });
+            run("cluster", "status", "--wait=5s", "--address", node.address(), "--timeout", "60s", "-o", "json");
+            assertThat(terminal.out()).contains("\"role\":\"leader\"").contains("\"healthy\":true");
+        }
+    }
+
+    private void run(String... args) {
+        ProcessContext context = new ProcessContext(
+                Map.of(), null, "bin/registryctl", Path.of("/"), terminal.terminal(), new ManualClock());
+        RegistryCtl.commandLine(context).execute(args);
+    }
+}

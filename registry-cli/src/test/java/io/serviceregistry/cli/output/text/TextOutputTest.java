@@ -1,0 +1,129 @@
+package io.serviceregistry.cli.output.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.ClusterReport.DigestComparison;
+import io.serviceregistry.cli.cluster.DigestAtIndex;
+import io.serviceregistry.cli.cluster.MemberDescriptor;
+import io.serviceregistry.cli.cluster.MemberReport;
+import io.serviceregistry.cli.output.ColorMode;
+import io.serviceregistry.cli.testkit.ResponseFixtures;
+import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.EmptyReason;
+import io.serviceregistry.client.NamespaceSummary;
+import io.serviceregistry.client.NodeRole;
+import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.OverrideAnswer;
+import io.serviceregistry.client.OverrideRequest;
+import io.serviceregistry.client.OverrideScope;
+import io.serviceregistry.client.ServiceInstances;
+import io.serviceregistry.client.StateAgreement;
+import io.serviceregistry.client.StatusOverride;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class TextOutputTest {
+
+    @Test
+    void instancesInATable() {
+        assertThat(InstanceText.table(List.of(ResponseFixtures.fullInstance(), ResponseFixtures.lapsedInstance("p2")))
+                        .lines(ColorMode.PLAIN))
+                .containsExactly(
+                        "ID  STATUS  ENDPOINT                    ZONE  WEIGHT  TAGS    LEASE  REMAINING  LAPSES",
+                        "p1  UP      http://127.0.0.1:8001 (+1)  a     100     canary  12     4m59s      1",
+                        "p2  LAPSED  -                           -     100     -       13     -          1");
+    }
+
+    @Test
+    void instanceDetailsShowTheCauseOfTheStatus() {
+        assertThat(InstanceText.details(ResponseFixtures.overriddenInstance(), 0, ColorMode.PLAIN))
+                .contains(
+                        "instance      default/payments/p1",
+                        "status        DRAINING, by override",
+                        "reported      UP",
+                        "override      DRAINING: disk swap (ana), expires at registry time 180000",
+                        "check         disk PASSING: 41% free",
+                        "endpoint      http=http://127.0.0.1:8001",
+                        "ttl           expires after 5m without a renewal, is removed 1m later",
+                        "remaining     4.3s",
+                        "modified      at revision 9: OVERRIDDEN");
+        assertThat(InstanceText.details(ResponseFixtures.lapsedInstance("p2"), 0, ColorMode.PLAIN))
+                .contains("status        LAPSED, the lease was not renewed");
+    }
+
+    @Test
+    void overrideShowsItsScopeAndExpiry() {
+        StatusOverride zone =
+                new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 0);
+        assertThat(OverrideText.line(zone)).isEqualTo("DOWN by zone default/a: power (bob)");
+        StatusOverride service = new StatusOverride(
+                OverrideScope.service("default", "payments"), EffectiveStatus.DRAINING, "", "", 180_000);
+        assertThat(OverrideText.table(List.of(service, zone), 120_000).lines(ColorMode.PLAIN))
+                .containsExactly(
+                        "SCOPE                     STATUS    OWNER  ENDS   REASON",
+                        "service default/payments  DRAINING  -      in 1m  -",
+                        "zone default/a            DOWN      bob    -      power");
+    }
+
+    @Test
+    void warnsIfAnOverrideMatchesNoInstance() {
+        OverrideRequest request =
+                new OverrideRequest(OverrideScope.service("default", "paymets"), EffectiveStatus.DOWN, "", "", null);
+        assertThat(OverrideText.set(request, new OverrideAnswer(ResponseFixtures.header(), OptionalLong.of(0))))
+                .isEqualTo("Override of service default/paymets: DOWN, revision 9\n"
+                        + "No instance matches yet: the override applies to instances that register later.");
+        for (OptionalLong registered : List.of(OptionalLong.of(3), OptionalLong.empty())) {
+            assertThat(OverrideText.set(request, new OverrideAnswer(ResponseFixtures.header(), registered)))
+                    .isEqualTo("Override of service default/paymets: DOWN, revision 9");
+        }
+    }
+
+    @Test
+    void namespacesInATable() {
+        assertThat(NamespaceText.table(List.of(new NamespaceSummary("default", 2, 1, 0, 5, 4)))
+                        .lines(ColorMode.PLAIN))
+                .containsExactly(
+                        "NAMESPACE  SERVICES  NOT HEALTHY  HELD  HEALTHY  TOTAL",
+                        "default    2         1            0     4        5");
+    }
+
+    @Test
+    void memberShowsTheIndexOfItsLastConsistencyCheck() {
+        assertThat(agreed(new StateAgreement(3_000, 2_990, List.of("n1"), null)))
+                .isEqualTo("2990, not at 3000");
+        assertThat(agreed(new StateAgreement(3_000, 3_000, List.of("n1"), null)))
+                .isEqualTo("3000");
+    }
+
+    private static String agreed(StateAgreement agreement) {
+        NodeStatus status = ResponseFixtures.status("n1", NodeRole.FOLLOWER, "n2", 3_005, "8f0c", agreement);
+        MemberReport member = new MemberReport(
+                new MemberDescriptor("n1", "127.0.0.1:7401", null, "127.0.0.1:7701", null, null),
+                status,
+                new DigestAtIndex(3_005, 9, "8f0c"));
+        List<String> lines = ClusterText.table(new ClusterReport(List.of(member), DigestComparison.NOT_COMPARED))
+                .lines(ColorMode.PLAIN);
+        int column = lines.get(0).indexOf("AGREED AT");
+        return lines.get(1).substring(column, lines.get(0).indexOf("LEVEL")).strip();
+    }
+
+    @Test
+    void emptyListShowsTheReason() {
+        ServiceInstances none = ResponseFixtures.found(List.of(), EmptyReason.ALL_LAPSED, 3);
+        assertThat(ServiceText.emptyMessage(none))
+                .isEqualTo("No instances of payments: every instance's lease has expired.");
+        assertThat(ServiceText.footer(none)).isEqualTo("revision 9, 0 of 3 instances, from n2");
+    }
+
+    @Test
+    void pageShowsTheNumberOfOmittedInstances() {
+        ServiceInstances page = ResponseFixtures.page(List.of(ResponseFixtures.fullInstance()), 7, 4, true, "next");
+        assertThat(ServiceText.footer(page))
+                .isEqualTo("revision 9, 1 of 7 instances (3 more match), from n2; SPILLED OVER: too few healthy"
+                        + " instances in the zone, so all zones are listed");
+        ServiceInstances last = ResponseFixtures.page(List.of(), 7, 1, false, "");
+        assertThat(ServiceText.emptyMessage(last)).isEqualTo("No more instances of payments after the previous page.");
+    }
+}

@@ -1,0 +1,116 @@
+package io.serviceregistry.client.internal.backup;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.serviceregistry.client.BackupDamagedException;
+import io.serviceregistry.client.BackupProgress;
+import io.serviceregistry.client.BackupSummary;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.call.AttemptFailure;
+import io.serviceregistry.client.internal.call.CallKind;
+import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.NodeSelector;
+import io.serviceregistry.client.internal.channel.NodeChannelPool;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.BackupRequest;
+import io.serviceregistry.proto.v1.BackupResponse;
+import io.serviceregistry.proto.v1.ReadOptions;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/** Downloads a backup to a file, trying each node in turn until one delivers it intact. Blocking and not thread-safe. */
+public final class BackupDownloader {
+    private final NodeChannelPool channels;
+    private final NodeSelector selector;
+    private final LongSupplier nowNanos;
+
+    public BackupDownloader(NodeChannelPool channels, NodeSelector selector, LongSupplier nowNanos) {
+        this.channels = channels;
+        this.selector = selector;
+        this.nowNanos = nowNanos;
+    }
+
+    /**
+     * Downloads and verifies a backup.
+     *
+     * @throws RegistryException with the last node's error, if no node delivers a backup
+     * @throws IOException if the file cannot be written
+     */
+    public BackupSummary downloadTo(Path file, ReadOptions read, BackupProgress progress) throws IOException {
+        Set<String> tried = new HashSet<>();
+        while (true) {
+            String node = selector.pickForReading(tried, nowNanos.getAsLong());
+            tried.add(node);
+            try {
+                fetch(node, file, read, progress);
+                BackupSummary summary = BackupFileVerifier.verify(file, verifiedBytes -> {});
+                selector.markHealthy(node);
+                return summary;
+            } catch (StatusRuntimeException e) {
+                AttemptFailure attempt = new AttemptFailure(e.getStatus(), e.getTrailers(), true);
+                RegistryException failure =
+                        GrpcExceptionMapper.toException(attempt, CallKind.READ, "Backup at " + node);
+                if (GrpcExceptionMapper.isNotARegistryNode(attempt)) {
+                    selector.markWrongAddress(node);
+                } else {
+                    selector.markFailed(node, nowNanos.getAsLong());
+                }
+                if (!failure.isRetrySafe() || tried.size() >= selector.ring().size()) {
+                    throw failure;
+                }
+            } catch (BackupDamagedException e) {
+                if (tried.size() >= selector.ring().size()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Channel channelTo(String node) {
+        Channel channel;
+        try {
+            channel = channels.channelTo(node);
+        } catch (IllegalArgumentException e) {
+            throw Status.UNAVAILABLE
+                    .withDescription("no connection: " + e.getMessage())
+                    .withCause(e)
+                    .asRuntimeException();
+        }
+        if (channel == null) {
+            throw new IllegalStateException("the client is closed");
+        }
+        return channel;
+    }
+
+    private void fetch(String node, Path file, ReadOptions read, BackupProgress progress) throws IOException {
+        var channel = channelTo(node);
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            // Reads the next chunk only after writing the previous one, so a slow disk applies backpressure.
+            Iterator<BackupResponse> parts = ClientCalls.blockingServerStreamingCall(
+                    channel,
+                    AdminServiceGrpc.getBackupMethod(),
+                    CallOptions.DEFAULT,
+                    BackupRequest.newBuilder().setRead(read).build());
+            long written = 0;
+            while (parts.hasNext()) {
+                ByteBuffer content = parts.next().getContent().asReadOnlyByteBuffer();
+                written += content.remaining();
+                while (content.hasRemaining()) {
+                    out.write(content);
+                }
+                progress.written(node, written);
+            }
+            out.force(true);
+        }
+    }
+}

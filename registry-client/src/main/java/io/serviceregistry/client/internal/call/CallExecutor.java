@@ -1,0 +1,177 @@
+package io.serviceregistry.client.internal.call;
+
+import io.serviceregistry.client.CallObserver;
+import io.serviceregistry.client.ErrorDetails;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.Outcome;
+import io.serviceregistry.client.RegistryException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes unary calls, retrying each on a different node until it succeeds, fails permanently or reaches its deadline.
+ *
+ * <p>Thread-safe and non-blocking. Futures complete on the transport's threads or on {@code executor}, never on the scheduler's thread, so
+ * application callbacks cannot delay the client's own tasks.
+ */
+public final class CallExecutor implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(CallExecutor.class);
+
+    private final NodeTransport transport;
+    private final NodeSelector selector;
+    private final SerialScheduler scheduler;
+    private final Executor executor;
+    private final Backoff backoff;
+    private final RetryBudget budget;
+    private final RegistryTimeTracker registryTime;
+    private final Set<RetryingCall<?, ?>> inFlight = ConcurrentHashMap.newKeySet();
+    private final RpcCounters counts = new RpcCounters();
+    private final List<CallObserver> observers = new CopyOnWriteArrayList<>();
+    private volatile @Nullable RegistryException lastFailure;
+    private volatile boolean closed;
+
+    public CallExecutor(
+            NodeTransport transport,
+            NodeSelector selector,
+            SerialScheduler scheduler,
+            Executor executor,
+            Backoff backoff,
+            RegistryTimeTracker registryTime) {
+        this.transport = transport;
+        this.selector = selector;
+        this.scheduler = scheduler;
+        this.executor = executor;
+        this.backoff = backoff;
+        this.budget = new RetryBudget(scheduler.nowNanos());
+        this.registryTime = registryTime;
+    }
+
+    /** Executes a call. The future fails with a {@link RegistryException}. */
+    <Q, R> CompletableFuture<R> call(CallSpec<Q, R> call, CallTimeLimits limits) {
+        RpcCounters.MethodCounters counted = counts.of(call.name());
+        long startedNanos = scheduler.nowNanos();
+        RetryingCall<Q, R> attempts = new RetryingCall<>(this, call, limits, counted);
+        inFlight.add(attempts);
+        // Return the dependent future, so that the counters are updated before the caller sees the result.
+        CompletableFuture<R> result = attempts.result().whenComplete((response, error) -> {
+            inFlight.remove(attempts);
+            RegistryException failure = asFailure(error);
+            counted.recordResult(failure);
+            for (CallObserver observer : observers) {
+                notifyObserver(observer, call.name(), failure, startedNanos);
+            }
+        });
+        if (closed) {
+            attempts.abandon();
+        } else {
+            budget.onCallStarted();
+            attempts.attempt();
+        }
+        return result;
+    }
+
+    public RpcCounters counts() {
+        return counts;
+    }
+
+    /** Returns the failure of the most recent attempt of any call, or empty if that attempt got a definitive response. */
+    Optional<RegistryException> lastFailure() {
+        return Optional.ofNullable(lastFailure);
+    }
+
+    void recordLastFailure(@Nullable RegistryException failure) {
+        lastFailure = failure;
+    }
+
+    /** Adds an observer that is notified of every completed call. */
+    public void addObserver(CallObserver observer) {
+        observers.add(observer);
+    }
+
+    public void removeObserver(CallObserver observer) {
+        observers.remove(observer);
+    }
+
+    /** Fails all calls in flight and rejects new ones. */
+    @Override
+    public void close() {
+        closed = true;
+        for (RetryingCall<?, ?> attempts : inFlight) {
+            attempts.abandon();
+        }
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    NodeTransport transport() {
+        return transport;
+    }
+
+    NodeSelector selector() {
+        return selector;
+    }
+
+    RegistryTimeTracker registryTime() {
+        return registryTime;
+    }
+
+    RetryBudget budget() {
+        return budget;
+    }
+
+    Backoff backoff() {
+        return backoff;
+    }
+
+    long nowNanos() {
+        return scheduler.nowNanos();
+    }
+
+    void retryAfter(long delayNanos, Runnable attempt) {
+        scheduler.schedule(delayNanos, () -> {
+            try {
+                executor.execute(attempt);
+            } catch (RuntimeException | Error e) {
+                log.warn("Failed to get a thread to retry a call; trying again later: {}", e.toString());
+                retryAfter(
+                        RecoveringScheduler.RETRY_DELAY_NANOS,
+                        attempt); // the scheduler drops this task if the client is closed
+            }
+        });
+    }
+
+    private void notifyObserver(
+            CallObserver observer, String method, @Nullable RegistryException failure, long startedNanos) {
+        try {
+            observer.ended(method, failure, Duration.ofNanos(scheduler.nowNanos() - startedNanos));
+        } catch (RuntimeException e) {
+            log.error("A call observer threw an exception", e); // an observer's bug must not fail the call
+        }
+    }
+
+    private static @Nullable RegistryException asFailure(@Nullable Throwable error) {
+        if (error == null) {
+            return null;
+        }
+        return error instanceof RegistryException known ? known : GrpcExceptionMapper.clientBug(error);
+    }
+
+    static RegistryException abandoned(String context, boolean maybeApplied) {
+        Outcome outcome = maybeApplied ? Outcome.INDETERMINATE : Outcome.NOT_APPLIED;
+        ErrorDetails details = new ErrorDetails(ErrorReason.CANCELLED, outcome, false, Map.of());
+        return GrpcExceptionMapper.exception(details, context + ": the client was closed", null);
+    }
+}

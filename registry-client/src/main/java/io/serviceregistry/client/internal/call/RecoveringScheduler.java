@@ -1,0 +1,61 @@
+package io.serviceregistry.client.internal.call;
+
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A scheduler for background loops that must run until the client is closed. If a task throws, a recovery callback runs to restart the loop
+ * from a known state. If the callback throws too, it is retried after a delay.
+ *
+ * <p>Otherwise a bug, or a brief failure to allocate a thread, would permanently stop a registration or a view in a healthy process.
+ */
+public final class RecoveringScheduler implements SerialScheduler {
+
+    static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final Logger log = LoggerFactory.getLogger(RecoveringScheduler.class);
+
+    private final SerialScheduler scheduler;
+    private final Runnable recover;
+
+    /** Runs tasks and the recovery callback on the thread of {@code scheduler}. */
+    public RecoveringScheduler(SerialScheduler scheduler, Runnable recover) {
+        this.scheduler = scheduler;
+        this.recover = recover;
+    }
+
+    @Override
+    public long nowNanos() {
+        return scheduler.nowNanos();
+    }
+
+    @Override
+    public void execute(Runnable runStep) {
+        scheduler.execute(() -> runStep(runStep));
+    }
+
+    @Override
+    public void schedule(long delayNanos, Runnable runStep) {
+        scheduler.schedule(delayNanos, () -> runStep(runStep));
+    }
+
+    /** Runs a task immediately, and recovers if it throws. Must be called on the scheduler's thread. */
+    public void runStep(Runnable runStep) {
+        try {
+            runStep.run();
+        } catch (RuntimeException | Error e) {
+            log.error("Unexpected error in the registry client; recovering", e);
+            recover();
+        }
+    }
+
+    private void recover() {
+        try {
+            recover.run();
+        } catch (RuntimeException | Error e) {
+            log.error("The registry client failed to recover; retrying", e);
+            scheduler.schedule(RETRY_DELAY_NANOS, this::recover);
+        }
+    }
+}

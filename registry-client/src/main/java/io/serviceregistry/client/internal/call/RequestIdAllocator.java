@@ -1,0 +1,51 @@
+package io.serviceregistry.client.internal.call;
+
+import io.serviceregistry.proto.v1.RequestId;
+import java.util.TreeSet;
+
+/**
+ * Allocates the request ids of one client's writes and tracks the pending ones, so that the registry can drop the deduplication records of
+ * the others.
+ *
+ * <p>Every id must be released with {@link #release} once it will not be sent again. Otherwise the registry retains the result of every
+ * later request for the full ten minutes.
+ *
+ * <p>Thread-safe.
+ */
+public final class RequestIdAllocator {
+
+    private final String clientId;
+    private final TreeSet<Long> pending = new TreeSet<>();
+    private long lastSequence;
+
+    public RequestIdAllocator(String clientId) {
+        this.clientId = clientId;
+    }
+
+    /** Returns the client id that is part of every request id. */
+    public String clientId() {
+        return clientId;
+    }
+
+    /** Returns a new request id, which must be used for every attempt of one request. */
+    public synchronized RequestId next(long issuedAtMillis) {
+        long sequence = ++lastSequence;
+        pending.add(sequence);
+        return RequestId.newBuilder()
+                .setClientId(clientId)
+                .setSequence(sequence)
+                .setLowestUnanswered(pending.first())
+                .setIssuedAtMillis(issuedAtMillis)
+                .build();
+    }
+
+    /** Releases the id of a request that completed or was abandoned. The id must not be sent again. */
+    public synchronized void release(RequestId id) {
+        pending.remove(id.getSequence());
+    }
+
+    /** Returns the number of request ids that have not been released. */
+    public synchronized int pendingCount() {
+        return pending.size();
+    }
+}

@@ -1,0 +1,245 @@
+package io.serviceregistry.client.internal.call;
+
+import io.grpc.Status;
+import io.serviceregistry.client.ErrorDetails;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.IndeterminateException;
+import io.serviceregistry.client.Outcome;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.tls.TlsFailure;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the attempts of one unary call. Attempts are sequential, so the fields need no lock. Only {@link #abandon} is called concurrently,
+ * and it only completes the result.
+ *
+ * <p>Invariant: once an attempt may have been applied, the call completes with a definitive response or as indeterminate, never as "not
+ * applied".
+ */
+final class RetryingCall<Q, R> {
+
+    /** Attempt limit for a call pinned to one node: if a broken connection and a new one both fail, the node is reported as down. */
+    private static final int MAX_ATTEMPTS_AT_ONE_NODE = 3;
+
+    private final CallExecutor caller;
+    private final CallSpec<Q, R> call;
+    private final CallTimeLimits limits;
+    private final RpcCounters.MethodCounters counts;
+    private final CompletableFuture<R> result = new CompletableFuture<>();
+    private final Set<String> tried = new HashSet<>();
+    private final Set<String> rejectedByTls = new HashSet<>();
+    private volatile boolean maybeApplied;
+    private volatile @Nullable CompletableFuture<R> current;
+    private int failures;
+    private @Nullable RegistryException nodeError; // last node-specific error, such as NO_LEADER
+    private @Nullable RegistryException tlsError; // last TLS handshake failure
+
+    RetryingCall(CallExecutor caller, CallSpec<Q, R> call, CallTimeLimits limits, RpcCounters.MethodCounters counts) {
+        this.caller = caller;
+        this.call = call;
+        this.limits = limits;
+        this.counts = counts;
+    }
+
+    CompletableFuture<R> result() {
+        return result;
+    }
+
+    /** Starts the next attempt. */
+    void attempt() {
+        if (result.isDone()) {
+            return;
+        }
+        long now = caller.nowNanos();
+        String address = nextAddress(now);
+        // At least 1 ms, so that a deadline that has just passed is reported as a normal attempt timeout.
+        long timeout = Math.max(1_000_000, Math.min(limits.attemptNanos(), limits.deadlineAtNanos() - now));
+        counts.recordAttempt(failures > 0);
+        CompletableFuture<R> attempt = send(address, timeout);
+        current = attempt;
+        if (result.isDone()) {
+            attempt.cancel(false);
+        }
+        CompletableFuture<?> unused = attempt.whenComplete((answer, error) -> {
+            try {
+                if (error == null) {
+                    succeeded(address, answer);
+                } else {
+                    failed(address, error);
+                }
+            } catch (RuntimeException | Error e) {
+                result.completeExceptionally(
+                        GrpcExceptionMapper.clientBug(e)); // a client bug must not leave the caller waiting
+            }
+        });
+    }
+
+    /** Sends the request. An exception from the transport fails only this attempt, and the next one goes to another node. */
+    private CompletableFuture<R> send(String address, long timeoutNanos) {
+        try {
+            return caller.transport().send(address, call.method(), call.request(), timeoutNanos);
+        } catch (RuntimeException | Error e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Fails the call immediately, because the client is closed. */
+    void abandon() {
+        CompletableFuture<R> attempt = current;
+        boolean inFlight = attempt != null && !attempt.isDone() && call.kind() != CallKind.READ;
+        result.completeExceptionally(CallExecutor.abandoned(call.name(), maybeApplied || inFlight));
+        if (attempt != null) {
+            attempt.cancel(false);
+        }
+    }
+
+    private String nextAddress(long nowNanos) {
+        String pinned = call.pinnedTo();
+        if (pinned != null) {
+            return pinned;
+        }
+        if (tried.size() >= caller.selector().ring().size()) {
+            tried.clear(); // all nodes were tried: start a new round
+        }
+        String address = caller.selector().pick(call.kind() != CallKind.READ, tried, nowNanos);
+        tried.add(address);
+        return address;
+    }
+
+    private boolean hasUntriedNodes() {
+        return call.pinnedTo() == null
+                && tried.size() < caller.selector().ring().size();
+    }
+
+    private void succeeded(String address, R answer) {
+        boolean upToDate = call.upToDate().test(answer);
+        if (call.upToDateOnly() && !upToDate) {
+            failed(address, new AttemptFailure(Status.UNAVAILABLE.withDescription("not up to date"), null, true));
+            return;
+        }
+        caller.recordLastFailure(null);
+        caller.selector().markHealthy(address);
+        caller.selector().observeHeader(address, call.header().apply(answer));
+        caller.registryTime().observe(call.header().apply(answer), upToDate, caller.nowNanos());
+        result.complete(answer);
+    }
+
+    private void failed(String address, Throwable thrown) {
+        if (result.isDone()) {
+            return;
+        }
+        AttemptFailure failure = asAttemptFailure(thrown);
+        long now = caller.nowNanos();
+        RegistryException error = asException(address, failure, now);
+        nodeError = GrpcExceptionMapper.isNodeSpecific(error) ? error : nodeError;
+        caller.recordLastFailure(GrpcExceptionMapper.isDefinitive(error) ? null : error);
+        boolean notANode = GrpcExceptionMapper.isNotARegistryNode(failure);
+        if (notANode) {
+            caller.selector().markWrongAddress(address);
+        } else if (GrpcExceptionMapper.isNodeUnhealthy(error)) {
+            caller.selector().markFailed(address, now);
+        } else {
+            caller.selector().markHealthy(address);
+        }
+        maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
+        failures++;
+        boolean enough = call.pinnedTo() != null
+                ? notANode || failures >= MAX_ATTEMPTS_AT_ONE_NODE
+                : notANode && !caller.selector().mayFindNode();
+        if (failure.getCause() instanceof TlsFailure tls) {
+            tlsError = error;
+            if (tls.isCertain()) {
+                rejectedByTls.add(address);
+            }
+        }
+        if (!error.isRetrySafe() || caller.isClosed() || enough || tlsFailsOnAllNodes()) {
+            failCall(error);
+            return;
+        }
+        if (notANode && hasUntriedNodes()) {
+            caller.retryAfter(0, this::attempt); // no node was loaded, so no backoff is needed
+            return;
+        }
+        boolean elsewhere = GrpcExceptionMapper.isNodeSpecific(error) && hasUntriedNodes();
+        long retryAfterNanos =
+                elsewhere ? 0 : GrpcExceptionMapper.retryDelay(failure).toNanos();
+        long backoff = retryAfterNanos + caller.backoff().delayNanos(failures);
+        // The first retry needs no token from the retry budget: if a node is lost, all its calls move to other nodes at
+        // once, which does not increase the total load.
+        boolean free = failures == 1;
+        long wait = free ? backoff : Math.max(backoff, caller.budget().reserve(now));
+        if (now + wait - limits.deadlineAtNanos() >= 0) {
+            if (!free) {
+                caller.budget().refund();
+            }
+            failCall(error);
+            return;
+        }
+        caller.retryAfter(wait, this::attempt);
+    }
+
+    /**
+     * Returns true if TLS has failed on all nodes, which retries cannot fix. Requires several failures, because gRPC may report a cached
+     * failure of an earlier connection.
+     */
+    private boolean tlsFailsOnAllNodes() {
+        return failures >= MAX_ATTEMPTS_AT_ONE_NODE
+                && rejectedByTls.containsAll(caller.selector().ring());
+    }
+
+    private RegistryException asException(String address, AttemptFailure failure, long nowNanos) {
+        String context = call.name() + " at " + address;
+        if (!GrpcExceptionMapper.isTimeout(failure)) {
+            return GrpcExceptionMapper.toException(failure, call.kind(), context);
+        }
+        // Report the elapsed time of the whole call, not only that of the last attempt.
+        boolean onlyOne = failures == 0 || call.pinnedTo() != null;
+        Status timedOut =
+                Status.DEADLINE_EXCEEDED.withDescription(TransportErrorText.timeout(nowNanos - limits.startNanos()));
+        return GrpcExceptionMapper.toException(
+                new AttemptFailure(timedOut, null, failure.sent()),
+                call.kind(),
+                onlyOne ? context : call.name() + ", last attempt at " + address);
+    }
+
+    /** Returns the most informative error: a node's error, or else a TLS failure, is preferred to a later timeout or connection failure. */
+    private RegistryException reason(RegistryException last) {
+        RegistryException reported =
+                nodeError == null && last.reason() == ErrorReason.UNREACHABLE ? tlsError : nodeError;
+        boolean explains = last.reason() == ErrorReason.UNREACHABLE
+                || last.reason() == ErrorReason.INDETERMINATE
+                || last.reason() == ErrorReason.DEADLINE_PASSED;
+        return reported != null && explains ? reported : last;
+    }
+
+    private void failCall(RegistryException last) {
+        if (!maybeApplied || GrpcExceptionMapper.isDefinitive(last)) {
+            result.completeExceptionally(reason(last));
+            return;
+        }
+        ErrorReason reason = last.reason() == ErrorReason.REQUEST_TOO_OLD ? last.reason() : ErrorReason.INDETERMINATE;
+        // Not safe to retry, because a new call would have a different request id.
+        ErrorDetails details = new ErrorDetails(
+                reason, Outcome.INDETERMINATE, false, last.details().metadata());
+        result.completeExceptionally(new IndeterminateException(
+                call.name() + ": failed after " + failures + " attempts, one of which may have been applied; "
+                        + reason(last).getMessage(),
+                details,
+                reason(last)));
+    }
+
+    private static AttemptFailure asAttemptFailure(Throwable thrown) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof AttemptFailure failure) {
+            return failure;
+        }
+        Status status = cause instanceof CancellationException ? Status.CANCELLED : Status.UNKNOWN;
+        return new AttemptFailure(status.withCause(cause), null, true);
+    }
+}

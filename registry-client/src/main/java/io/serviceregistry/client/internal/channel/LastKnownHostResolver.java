@@ -1,0 +1,58 @@
+package io.serviceregistry.client.internal.channel;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves host names, and falls back to the last known addresses if a lookup fails. A gRPC channel that is notified of a resolution
+ * failure drops even a working connection. Thread-safe.
+ */
+public final class LastKnownHostResolver {
+
+    /** Maximum number of cached hosts. Enough for a large service with one host name per instance. */
+    private static final int MAX_HOSTS = 10_000;
+
+    /** A blocking host name lookup, such as {@link InetAddress#getAllByName}. */
+    public interface HostLookup {
+        InetAddress[] addresses(String host) throws UnknownHostException;
+    }
+
+    private final HostLookup lookUp;
+    private final Map<String, InetAddress[]> lastKnown = new LinkedHashMap<>(16, 0.75f, true) {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, InetAddress[]> eldest) {
+            return size() > MAX_HOSTS;
+        }
+    };
+
+    public LastKnownHostResolver(HostLookup lookUp) {
+        this.lookUp = lookUp;
+    }
+
+    /** Returns the addresses of a host, or its last known addresses if the lookup fails. Blocks. */
+    public InetAddress[] addresses(String host) throws UnknownHostException {
+        try {
+            InetAddress[] now = lookUp.addresses(host);
+            remember(host, now);
+            return now;
+        } catch (UnknownHostException | RuntimeException | Error e) {
+            InetAddress[] last = last(host);
+            if (last == null) {
+                throw e;
+            }
+            return last;
+        }
+    }
+
+    /** Returns the last known addresses of a host, or null if none are cached. */
+    synchronized InetAddress @Nullable [] last(String host) {
+        return lastKnown.get(host);
+    }
+
+    private synchronized void remember(String host, InetAddress[] addresses) {
+        lastKnown.put(host, addresses);
+    }
+}

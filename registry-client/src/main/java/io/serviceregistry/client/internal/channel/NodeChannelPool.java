@@ -1,0 +1,264 @@
+package io.serviceregistry.client.internal.channel;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.client.internal.call.AttemptFailure;
+import io.serviceregistry.client.internal.call.NodeTransport;
+import io.serviceregistry.client.internal.tls.ClientTlsContexts;
+import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
+import java.net.InetAddress;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns the gRPC channels to the nodes and sends unary calls over them. Each node has one lazily opened channel for calls and renewals, and
+ * may have dedicated channels for traffic that must not delay them.
+ *
+ * <p>Calls to a node that refuses connections fail fast, so that another node can be tried. gRPC would wait up to two minutes before it
+ * reconnects. Here every call resets that backoff, because callers apply their own.
+ *
+ * <p>Thread-safe.
+ */
+public final class NodeChannelPool implements NodeTransport, AutoCloseable {
+
+    /** Maximum response size. Large enough for a service with the maximum number of instances. */
+    private static final int MAX_RESPONSE_BYTES = 128 << 20;
+    /** Interval of HTTP/2 keepalive pings. Nodes permit one ping every 10 s. */
+    private static final long KEEPALIVE_SECONDS = 15;
+
+    private static final long KEEPALIVE_TIMEOUT_SECONDS = 5;
+    private static final int MAX_CHANNELS = 64; // limit for channels to addresses that were not configured
+
+    private final Set<String> configured;
+    private final Executor executor;
+    private final LastKnownHostResolver hosts;
+    private final @Nullable ClientTlsContexts tls;
+    private final @Nullable BearerToken token;
+    private final Set<String> loggedTlsFailures = ConcurrentHashMap.newKeySet();
+    private final AtomicLong certificateChanges = new AtomicLong();
+    private final UnresolvedHostTracker names = new UnresolvedHostTracker();
+    private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Set<ManagedChannel> dedicated = new HashSet<>(); // guarded by this
+    private boolean closed; // guarded by this; no channel is opened once it is set
+
+    /**
+     * Creates channels whose callbacks run on {@code executor}. Channels to {@code configured} nodes are never evicted.
+     *
+     * @param tls null for plaintext
+     * @param token null to send no token
+     */
+    public NodeChannelPool(
+            List<String> configured, Executor executor, @Nullable ClientTlsContexts tls, @Nullable BearerToken token) {
+        this(configured, executor, tls, token, InetAddress::getAllByName);
+    }
+
+    NodeChannelPool(
+            List<String> configured,
+            Executor executor,
+            @Nullable ClientTlsContexts tls,
+            @Nullable BearerToken token,
+            LastKnownHostResolver.HostLookup hosts) {
+        this.configured = Set.copyOf(configured);
+        this.executor = executor;
+        this.tls = tls;
+        this.token = token;
+        this.hosts = new LastKnownHostResolver(hosts);
+    }
+
+    @Override
+    public <Q, R> CompletableFuture<R> send(
+            String address, MethodDescriptor<Q, R> method, Q request, long timeoutNanos) {
+        StreamProgressTracer trace = new StreamProgressTracer();
+        Channel channel;
+        try {
+            channel = channelTo(address);
+        } catch (RuntimeException e) {
+            Status status = Status.UNAVAILABLE.withDescription("no connection: " + e.getMessage());
+            return CompletableFuture.failedFuture(new AttemptFailure(status.withCause(e), null, false));
+        }
+        if (channel == null) {
+            return CompletableFuture.failedFuture(
+                    new AttemptFailure(Status.CANCELLED.withDescription("client closed"), null, false));
+        }
+        ClientCall<Q, R> call = channel.newCall(
+                method,
+                CallOptions.DEFAULT
+                        .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
+                        .withStreamTracerFactory(trace));
+        UnaryObserver<R> response = new UnaryObserver<>(call, trace, failure -> names.explain(failure, address));
+        ClientCalls.asyncUnaryCall(call, request, response);
+        return response.future;
+    }
+
+    /** Returns the shared channel to a node with its reconnect backoff reset, or null if the client is closed. */
+    public @Nullable ManagedChannel channelTo(String address) {
+        ManagedChannel channel = channels.get(address);
+        if (channel == null) {
+            channel = openShared(address);
+        }
+        return channel == null ? null : resetBackoffIfFailed(channel);
+    }
+
+    /** Makes a channel that is in reconnect backoff connect immediately. */
+    static ManagedChannel resetBackoffIfFailed(ManagedChannel channel) {
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            channel.resetConnectBackoff();
+        }
+        return channel;
+    }
+
+    /** Opens a dedicated channel to a node, which must be {@link #release released}. Returns null if the client is closed. */
+    synchronized @Nullable ManagedChannel openDedicated(String address) {
+        if (closed) {
+            return null;
+        }
+        ManagedChannel channel = open(address);
+        dedicated.add(channel);
+        return channel;
+    }
+
+    /** Shuts down a dedicated channel. Calls in flight may finish. */
+    synchronized void release(ManagedChannel channel) {
+        dedicated.remove(channel);
+        channel.shutdown();
+    }
+
+    /**
+     * Makes new calls use new connections, because an open connection keeps its old certificate even after expiry. Calls in flight
+     * continue.
+     */
+    public synchronized void certificateChanged() {
+        Stream.concat(channels.values().stream(), dedicated.stream()).forEach(ManagedChannel::enterIdle);
+        certificateChanges.incrementAndGet();
+    }
+
+    /** Returns a counter that increases whenever the token or the client certificate changes. */
+    public long credentialChanges() {
+        return certificateChanges.get() + (token == null ? 0 : token.changes());
+    }
+
+    /** Cancels all calls and closes all connections. Waits up to about one second. */
+    @Override
+    public void close() {
+        List<ManagedChannel> all;
+        synchronized (this) {
+            closed = true;
+            all = Stream.concat(channels.values().stream(), dedicated.stream()).toList();
+            channels.clear();
+            dedicated.clear();
+        }
+        all.forEach(ManagedChannel::shutdownNow);
+        try {
+            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+            for (ManagedChannel channel : all) {
+                channel.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized @Nullable ManagedChannel openShared(String address) {
+        if (closed) {
+            return null;
+        }
+        ManagedChannel channel = channels.computeIfAbsent(address, this::open);
+        if (channels.size() > configured.size() + MAX_CHANNELS) {
+            closeAllExcept(Set.of(address));
+        }
+        return channel;
+    }
+
+    @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
+    private ManagedChannel open(String address) {
+        NodeAddress node = NodeAddress.of(address);
+        NettyChannelBuilder channel = NettyChannelBuilder.forTarget(NodeNameResolver.target(node));
+        if (tls == null) {
+            channel.usePlaintext();
+        } else {
+            channel.sslContext(tls.forNode(node.tlsHost(), node.port()));
+        }
+        if (token != null) {
+            channel.intercept(token.interceptorFor(node));
+        }
+        return channel.nameResolverFactory(names.wrap(NodeNameResolver.of(node, hosts), node))
+                .executor(executor)
+                .intercept(
+                        new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))
+                .maxInboundMessageSize(MAX_RESPONSE_BYTES)
+                .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .build();
+    }
+
+    /**
+     * Shuts down the channels to nodes that are neither configured nor in {@code addresses}. Calls in flight finish, and a later call opens
+     * a new channel.
+     */
+    public synchronized void closeAllExcept(Collection<String> addresses) {
+        channels.entrySet().removeIf(entry -> {
+            boolean unneeded = !configured.contains(entry.getKey()) && !addresses.contains(entry.getKey());
+            if (unneeded) {
+                entry.getValue().shutdown();
+            }
+            return unneeded;
+        });
+    }
+
+    private static final class UnaryObserver<R> implements StreamObserver<R> {
+        final CompletableFuture<R> future = new CompletableFuture<>();
+        private final StreamProgressTracer trace;
+        private final UnaryOperator<Status> explainer;
+        private @Nullable R value;
+
+        UnaryObserver(ClientCall<?, R> call, StreamProgressTracer trace, UnaryOperator<Status> explainer) {
+            this.trace = trace;
+            this.explainer = explainer;
+            CompletableFuture<?> unused = future.whenComplete((response, error) -> {
+                if (future.isCancelled()) {
+                    call.cancel("cancelled by the client", null);
+                }
+            });
+        }
+
+        @Override
+        public void onNext(R response) {
+            value = response;
+        }
+
+        @Override
+        public void onError(Throwable error) {
+            future.completeExceptionally(new AttemptFailure(
+                    explainer.apply(Status.fromThrowable(error)), Status.trailersFromThrowable(error), trace.isSent()));
+        }
+
+        @Override
+        public void onCompleted() {
+            R response = value;
+            if (response == null) {
+                onError(Status.INTERNAL.withDescription("no response").asRuntimeException());
+            } else {
+                future.complete(response);
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.serviceregistry.client.internal.channel;
+
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.ProxiedSocketAddress;
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import io.grpc.SynchronizationContext;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves the host of one node for its channel. gRPC's own resolver rejects host names that {@link URI} considers invalid, even if the
+ * system can resolve them.
+ *
+ * <p>{@link InetAddress} caches results for the JVM's DNS TTL, 30 s by default. gRPC refreshes after a lost connection, and periodically
+ * while resolution fails. Except for {@link #lookUp}, all methods run in the channel's synchronization context, where an exception would
+ * permanently break the channel.
+ */
+final class NodeNameResolver extends NameResolver {
+
+    private static final String SCHEME = "node";
+
+    private final NodeAddress node;
+    private final LastKnownHostResolver hosts;
+    private final Args args;
+    private final SynchronizationContext syncContext;
+    private @Nullable Listener2 listener;
+    private boolean resolving;
+
+    private NodeNameResolver(NodeAddress node, LastKnownHostResolver hosts, Args args) {
+        this.node = node;
+        this.hosts = hosts;
+        this.args = args;
+        this.syncContext = args.getSynchronizationContext();
+    }
+
+    /** Returns the gRPC target of a node. gRPC uses it only to select the resolver and to name the channel. */
+    static String target(NodeAddress node) {
+        try {
+            return new URI(SCHEME, "", "/" + node, null).toASCIIString();
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException("address: " + node, e);
+        }
+    }
+
+    /** Returns the resolver factory for a channel to a node. */
+    static NameResolver.Factory of(NodeAddress node, LastKnownHostResolver hosts) {
+        return new NameResolver.Factory() {
+            @Override
+            public NameResolver newNameResolver(URI target, Args args) {
+                return new NodeNameResolver(node, hosts, args);
+            }
+
+            @Override
+            public String getDefaultScheme() {
+                return SCHEME;
+            }
+        };
+    }
+
+    @Override
+    public String getServiceAuthority() {
+        return node.authority();
+    }
+
+    @Override
+    public void start(Listener2 channel) {
+        listener = channel;
+        refresh();
+    }
+
+    @Override
+    public void refresh() {
+        Executor mayBlock = args.getOffloadExecutor();
+        if (listener != null && !resolving && mayBlock != null) {
+            resolving = true;
+            try {
+                mayBlock.execute(() -> {
+                    StatusOr<List<EquivalentAddressGroup>> found = lookUp();
+                    syncContext.execute(() -> publish(found));
+                });
+            } catch (RuntimeException | Error e) { // a pool that cannot start a thread throws an Error
+                StatusOr<List<EquivalentAddressGroup>> last = lastFound(e);
+                syncContext.execute(() -> publish(last));
+            }
+        }
+    }
+
+    @Override
+    public void shutdown() {
+        listener = null;
+    }
+
+    private void publish(StatusOr<List<EquivalentAddressGroup>> found) {
+        resolving = false;
+        if (listener != null) {
+            listener.onResult2(
+                    ResolutionResult.newBuilder().setAddressesOrError(found).build());
+        }
+    }
+
+    private StatusOr<List<EquivalentAddressGroup>> lookUp() {
+        try {
+            // Check for a proxy first, as gRPC's resolver does: only the proxy may be able to resolve the name.
+            ProxiedSocketAddress proxied = mayHaveProxy()
+                    ? args.getProxyDetector().proxyFor(InetSocketAddress.createUnresolved(node.host(), node.port()))
+                    : null;
+            return StatusOr.fromValue(
+                    proxied == null
+                            ? toAddressGroups(hosts.addresses(node.host()))
+                            : List.of(new EquivalentAddressGroup(proxied)));
+        } catch (IOException | RuntimeException | Error e) {
+            return unavailable(e);
+        }
+    }
+
+    private StatusOr<List<EquivalentAddressGroup>> lastFound(Throwable failure) {
+        InetAddress[] last = hosts.last(node.host());
+        return last == null ? unavailable(failure) : StatusOr.fromValue(toAddressGroups(last));
+    }
+
+    private StatusOr<List<EquivalentAddressGroup>> unavailable(Throwable cause) {
+        return StatusOr.fromStatus(Status.UNAVAILABLE
+                .withDescription("the host of " + node + " cannot be resolved: " + cause.getMessage())
+                .withCause(cause));
+    }
+
+    private List<EquivalentAddressGroup> toAddressGroups(InetAddress[] addresses) {
+        return Stream.of(addresses)
+                .map(found -> new EquivalentAddressGroup(new InetSocketAddress(found, node.port())))
+                .toList();
+    }
+
+    /** Returns false if the host is not valid in a URI. Java selects proxies by URI, so gRPC would log a long warning and use no proxy. */
+    private boolean mayHaveProxy() {
+        try {
+            return new URI(SCHEME, null, node.host(), node.port(), null, null, null).getHost() != null;
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,512 @@
+package io.serviceregistry.client.internal.lease;
+
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.InstanceExistsException;
+import io.serviceregistry.client.InstanceNotFoundException;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.InvalidFieldException;
+import io.serviceregistry.client.LeaseReplacedException;
+import io.serviceregistry.client.Outcome;
+import io.serviceregistry.client.RegisterCondition;
+import io.serviceregistry.client.RegistrationCounters;
+import io.serviceregistry.client.RegistrationOptions;
+import io.serviceregistry.client.RegistrationState;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.ListenerNotifier;
+import io.serviceregistry.client.internal.call.RecoveringScheduler;
+import io.serviceregistry.client.internal.call.RegistrationRpcs;
+import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.model.ClientRequestMapper;
+import io.serviceregistry.proto.v1.DeregisterRequest;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
+import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegisterResponse;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers one instance and keeps it registered, retrying indefinitely. Its states are those of {@link RegistrationState}.
+ *
+ * <p>All work in flight belongs to an {@link RegistrationEpoch}, and is invalidated if the lease is lost or the registration terminates. A Register
+ * request that may have been applied is retried with the same request id until its outcome is known, so that it never grants two leases.
+ *
+ * <p>Confined to the scheduler's thread, unless a method is marked thread-safe.
+ */
+public final class AutoRenewedRegistration implements RenewalListener {
+
+    private static final Logger log = LoggerFactory.getLogger(AutoRenewedRegistration.class);
+
+    /** The dependencies shared by all registrations of a client. */
+    public record Environment(
+            SerialScheduler scheduler,
+            RegistrationRpcs calls,
+            LeaseRenewer renewer,
+            Backoff backoff,
+            InstantSource wallClock,
+            ListenerNotifier notifier,
+            RegistrationLimiter limiter) {
+
+        public Environment(
+                SerialScheduler scheduler,
+                RegistrationRpcs calls,
+                LeaseRenewer renewer,
+                Backoff backoff,
+                InstantSource wallClock,
+                ListenerNotifier notifier) {
+            this(scheduler, calls, renewer, backoff, wallClock, notifier, new RegistrationLimiter());
+        }
+    }
+
+    private final Environment env;
+    private final RegistrationOptions options;
+    private final DesiredInstanceSpec desired;
+    private final RegistrationStateHolder state;
+    private volatile CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    private final RenewalCounters counts = new RenewalCounters();
+
+    private final RecoveringScheduler loop;
+    private final RegistrationEpoch epoch;
+    private final InstanceUpdateSender updates;
+
+    private volatile @Nullable RegistryException failure; // last Register failure; null once registered
+    private boolean closing;
+    private @Nullable PendingRegistration pending;
+    private long leaseId; // the last lease granted, or 0
+    private long revision; // revision at which the lease was granted
+    private boolean hasLease;
+    /** A Register request with a lost outcome that could not be verified, because this client may not read the instance. */
+    private @Nullable PendingRegistration unverified;
+
+    public AutoRenewedRegistration(InstanceSpec spec, RegistrationOptions options, Environment env) {
+        this.env = env;
+        this.options = options;
+        this.desired = new DesiredInstanceSpec(spec, env.notifier().completions());
+        this.state = new RegistrationStateHolder(new RegistrationState.Registering(0));
+        this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
+        this.epoch = new RegistrationEpoch(loop, env.backoff(), env.limiter());
+        this.updates = new InstanceUpdateSender(desired, env.calls(), epoch, this::fence, this::loseLease);
+    }
+
+    /** Starts registering. Must be called once. Thread-safe. */
+    public void start() {
+        loop.execute(this::registerAgain);
+    }
+
+    /** Returns the holder of the current registration state. Thread-safe. */
+    public RegistrationStateHolder state() {
+        return state;
+    }
+
+    /** Returns the desired spec of the instance. Thread-safe. */
+    public InstanceSpec spec() {
+        return desired.current();
+    }
+
+    /** Returns the last known failure that prevents registration, if any. Thread-safe. */
+    public Optional<RegistryException> lastFailure() {
+        return Optional.ofNullable(failure).or(env.calls()::lastFailure);
+    }
+
+    public RegistrationOptions options() {
+        return options;
+    }
+
+    /** Returns the numbers of renewals, recoveries and re-registrations. Thread-safe. */
+    public RegistrationCounters counters() {
+        return counts.snapshot();
+    }
+
+    /**
+     * Returns a future that completes on the first successful registration or on termination. It fails if access is denied before then.
+     * Thread-safe.
+     */
+    public CompletableFuture<RegistrationState> settled() {
+        return settled;
+    }
+
+    /** Returns a future that completes once the registration is in a final state. Thread-safe. */
+    public CompletableFuture<Void> terminated() {
+        return terminated;
+    }
+
+    /**
+     * Changes the spec. The future completes, without a timeout, once the registry has acknowledged the change. Thread-safe.
+     *
+     * @param change must not modify the fields that only registration sets: key, endpoints, tags, zone and lease
+     */
+    public CompletableFuture<Void> change(UnaryOperator<InstanceSpec> change) {
+        CompletableFuture<Void> acknowledged = new CompletableFuture<>();
+        loop.execute(() -> {
+            if (state.current().isFinal() || closing) {
+                env.notifier()
+                        .completions()
+                        .execute(() -> acknowledged.completeExceptionally(
+                                new IllegalStateException("registration: " + state.current() + " (expected: open)")));
+                return;
+            }
+            desired.change(change.apply(desired.current()), acknowledged);
+            updates.sendPending();
+        });
+        return acknowledged;
+    }
+
+    /** Closes the registration within the timeout, and deregisters the instance if the options require it. Idempotent and thread-safe. */
+    public CompletableFuture<Void> close(Duration timeout) {
+        loop.execute(() -> {
+            if (closing || state.current().isFinal()) {
+                return;
+            }
+            closing = true;
+            env.renewer().stopRenewing(leaseId);
+            if (!options.deregisterOnClose() || (!hasLease && pending == null)) {
+                terminate(new RegistrationState.Closed());
+                return;
+            }
+            loop.schedule(timeout.toNanos(), () -> terminate(new RegistrationState.Closed()));
+            if (hasLease) {
+                deregister();
+            } // otherwise a Register is in flight, and its response has the lease to deregister
+        });
+        return terminated;
+    }
+
+    /** Recovers from an exception in a step, using only the pending request, the last lease and the closing flag. */
+    private void recover() {
+        if (state.current().isFinal()) {
+            settled.complete(state.current());
+            terminated.complete(null);
+            return;
+        }
+        epoch.next();
+        epoch.retry(() -> {
+            PendingRegistration attempt = pending;
+            if (attempt != null) {
+                register(attempt); // same request id, so it is applied at most once
+            } else if (!closing) {
+                env.renewer().stopRenewing(leaseId);
+                registerAgain();
+            } else if (hasLease && options.deregisterOnClose()) {
+                deregister();
+            } else {
+                terminate(new RegistrationState.Closed());
+            }
+        });
+    }
+
+    private void registerAgain() {
+        RegisterCondition first = options.ifAbsent() ? RegisterCondition.ifAbsent() : RegisterCondition.none();
+        startRegistering(leaseId == 0 ? first : RegisterCondition.previousLease(leaseId), false);
+    }
+
+    private void startRegistering(RegisterCondition condition, boolean reclaiming) {
+        epoch.next();
+        hasLease = false;
+        pending = null;
+        updates.stop();
+        transitionTo(new RegistrationState.Registering(leaseId));
+        epoch.runWithPermit(() -> createRequest(condition, reclaiming));
+    }
+
+    private void createRequest(RegisterCondition condition, boolean reclaiming) {
+        epoch.onCompletion(
+                env.calls().nextId(),
+                id -> {
+                    InstanceSpec spec = desired.current();
+                    RegisterRequest request = ClientRequestMapper.register(spec, condition)
+                            .setRequestId(id)
+                            .build();
+                    PendingRegistration attempt = new PendingRegistration(
+                            request,
+                            spec,
+                            desired.version(),
+                            condition,
+                            reclaiming,
+                            env.scheduler().nowNanos());
+                    pending = attempt;
+                    register(attempt);
+                },
+                error -> epoch.retry(() -> startRegistering(condition, reclaiming)),
+                env.calls()::releaseId);
+    }
+
+    private void register(PendingRegistration attempt) {
+        epoch.onCompletion(
+                env.calls().registerAs(attempt.request),
+                response -> onRegistered(attempt, response),
+                error -> registerFailed(attempt, error));
+    }
+
+    private void onRegistered(PendingRegistration attempt, RegisterResponse response) {
+        // The response may be a deduplicated result of the first attempt, so assume that the lease started then.
+        long grantedNanos = attempt.firstSentNanos;
+        acceptLease(
+                attempt,
+                response.getHeader(),
+                response.getLeaseId(),
+                response.getHeader().getRevision(),
+                response.getTtlMillis(),
+                grantedNanos);
+    }
+
+    private void acceptLease(
+            PendingRegistration attempt,
+            ResponseHeader header,
+            long newLeaseId,
+            long atRevision,
+            long ttlMillis,
+            long grantedNanos) {
+        env.calls().releaseId(attempt.id());
+        if (leaseId != 0) {
+            counts.reRegistered();
+            env.renewer().counts().reRegistered();
+        }
+        if (leaseId == 0 && state.refusal().isPresent()) {
+            settled = new CompletableFuture<>(); // the previous future failed with the access error
+        }
+        pending = null;
+        failure = null;
+        epoch.onSuccess();
+        hasLease = true;
+        unverified = null;
+        leaseId = newLeaseId;
+        revision = atRevision;
+        log.info("Registered {} with lease {} at revision {}", attempt.spec.key(), leaseId, revision);
+        desired.acknowledged(attempt.spec, attempt.version);
+        if (closing) {
+            deregister();
+            return;
+        }
+        transitionTo(new RegistrationState.Registered(leaseId, revision));
+        if (ttlMillis > 0) {
+            env.renewer()
+                    .startRenewing(
+                            leaseId,
+                            ClusterIdentity.of(header),
+                            TimeUnit.MILLISECONDS.toNanos(ttlMillis),
+                            grantedNanos,
+                            this);
+        }
+        updates.onLeaseGranted(leaseId);
+    }
+
+    private void registerFailed(PendingRegistration attempt, RegistryException error) {
+        failure = error;
+        if (error instanceof AccessRefusedException denial) {
+            recordDenial(denial);
+        }
+        attempt.maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
+        PendingRegistration lost = error instanceof InstanceExistsException ? unverified : null;
+        boolean taken = error instanceof InstanceExistsException && lost == null;
+        if (error instanceof LeaseReplacedException || (taken && attempt.reclaiming)) {
+            env.calls().releaseId(attempt.id());
+            fence();
+        } else if (error.reason() == ErrorReason.REQUEST_TOO_OLD) {
+            env.calls().releaseId(attempt.id());
+            reclaim(attempt);
+        } else if (attempt.maybeApplied && !GrpcExceptionMapper.isDefinitive(error)) {
+            epoch.retry(error, () -> register(attempt));
+        } else {
+            env.calls().releaseId(attempt.id());
+            pending = null;
+            boolean first = leaseId == 0;
+            if (closing) {
+                terminate(new RegistrationState.Closed());
+            } else if (first && (error instanceof InvalidFieldException || taken)) {
+                log.warn("Cannot register {}: {}", attempt.spec.key(), error.getMessage());
+                desired.failWaiters(error);
+                terminate(new RegistrationState.Rejected(error));
+            } else {
+                // The cause (registry full, access denied, no leader) may clear, so a healthy process keeps retrying.
+                log.info("Failed to register {}; retrying: {}", attempt.spec.key(), error.getMessage());
+                epoch.retry(
+                        error,
+                        lost != null
+                                ? () -> reclaim(lost)
+                                : () -> startRegistering(attempt.condition, attempt.reclaiming));
+            }
+        }
+    }
+
+    /** Reads the instance to determine the outcome of a Register request whose deduplication record has expired. */
+    private void reclaim(PendingRegistration lost) {
+        unverified = null;
+        GetInstanceRequest lookup = GetInstanceRequest.newBuilder()
+                .setKey(lost.request.getInstance().getKey())
+                .build();
+        epoch.onCompletion(
+                env.calls().getInstance(lookup),
+                response -> reclaimed(lost, response.getHeader(), response.getInstance()),
+                error -> {
+                    unverified = error instanceof AccessRefusedException ? lost : null;
+                    if (error instanceof InstanceNotFoundException || unverified != null) {
+                        reclaimed(lost, ResponseHeader.getDefaultInstance(), null);
+                    } else {
+                        epoch.retry(() -> reclaim(lost));
+                    }
+                });
+    }
+
+    private void reclaimed(PendingRegistration lost, ResponseHeader header, @Nullable Instance existing) {
+        LostOutcomeDecision decision = LostOutcomeDecision.of(lost.request, leaseId, existing);
+        log.info("The registry no longer has the outcome of registering {}; decision: {}", lost.spec.key(), decision);
+        Instance adopted = decision.adopted();
+        RegisterCondition condition = decision.condition();
+        if (adopted != null) {
+            long ttlMillis = lost.request.getInstance().getLease().getTtlMillis();
+            // The lease has not been renewed since it was granted, so make it due immediately.
+            long longAgo = env.scheduler().nowNanos() - TimeUnit.MILLISECONDS.toNanos(ttlMillis);
+            acceptLease(lost, header, adopted.getLeaseId(), adopted.getRegisteredRevision(), ttlMillis, longAgo);
+        } else if (condition != null && !closing) {
+            startRegistering(condition, true);
+        } else if (condition != null) {
+            terminate(new RegistrationState.Closed());
+        } else {
+            fence();
+        }
+    }
+
+    private void deregister() {
+        DeregisterRequest.Builder request = DeregisterRequest.newBuilder()
+                .setKey(ClientRequestMapper.key(desired.current().key()))
+                .setLeaseId(leaseId); // never removes a newer registration
+        epoch.onCompletion(
+                env.calls().deregister(request),
+                response -> {
+                    env.notifier()
+                            .dispatch(() -> options.listener()
+                                    .deregistered(response.getHeader().getRevision()));
+                    terminate(new RegistrationState.Closed());
+                },
+                error -> {
+                    log.info("Failed to deregister lease {}; it will expire: {}", leaseId, error.getMessage());
+                    terminate(new RegistrationState.Closed());
+                });
+    }
+
+    @Override
+    public void onRenewed(long renewedLeaseId, boolean recovered) {
+        ifCurrentLease(renewedLeaseId, () -> {
+            if (recovered) {
+                log.warn(
+                        "Lease {} of {} had expired and was recovered by a renewal",
+                        leaseId,
+                        desired.current().key());
+                env.notifier().dispatch(() -> options.listener().recovered(renewedLeaseId));
+            }
+            if (state.current() instanceof RegistrationState.Unreachable) {
+                transitionTo(new RegistrationState.Registered(leaseId, revision));
+            }
+            counts.renewed(recovered); // last, so that a reader of the count also sees the new state
+        });
+    }
+
+    @Override
+    public void onUnreachable(long unansweredLeaseId, long lastRenewedNanos) {
+        ifCurrentLease(unansweredLeaseId, () -> {
+            if (state.current() instanceof RegistrationState.Registered) {
+                long elapsedNanos = env.scheduler().nowNanos() - lastRenewedNanos;
+                transitionTo(new RegistrationState.Unreachable(
+                        leaseId, revision, env.wallClock().instant().minusNanos(elapsedNanos)));
+            }
+        });
+    }
+
+    @Override
+    public void onDenied(long deniedLeaseId, AccessRefusedException denial) {
+        ifCurrentLease(deniedLeaseId, () -> recordDenial(denial));
+    }
+
+    private void recordDenial(AccessRefusedException denial) {
+        boolean known =
+                state.refusal().filter(last -> last.reason() == denial.reason()).isPresent();
+        state.recordDenial(denial);
+        if (known) {
+            return;
+        }
+        log.warn(
+                "The registry denied access for {}; retrying: {}",
+                desired.current().key(),
+                denial.getMessage());
+        env.notifier().dispatch(() -> options.listener().refused(denial));
+        if (leaseId == 0) {
+            CompletableFuture<RegistrationState> awaited = settled;
+            env.notifier().completions().execute(() -> awaited.completeExceptionally(denial));
+        }
+    }
+
+    @Override
+    public void onReplaced(long replacedLeaseId) {
+        ifCurrentLease(replacedLeaseId, this::fence);
+    }
+
+    @Override
+    public void onLeaseUnknown(long unknownLeaseId) {
+        ifCurrentLease(unknownLeaseId, this::loseLease);
+    }
+
+    private void ifCurrentLease(long reportedLeaseId, Runnable step) {
+        if (hasLease && reportedLeaseId == leaseId) {
+            loop.runStep(step);
+        }
+    }
+
+    private void loseLease() {
+        env.renewer().counts().lost();
+        log.warn(
+                "Lease {} of {} is unknown to the registry; registering again",
+                leaseId,
+                desired.current().key());
+        env.renewer().stopRenewing(leaseId);
+        registerAgain();
+    }
+
+    private void fence() {
+        log.warn(
+                "Fenced: a newer registration has replaced {}",
+                desired.current().key());
+        terminate(closing ? new RegistrationState.Closed() : new RegistrationState.Fenced(leaseId));
+    }
+
+    private void terminate(RegistrationState last) {
+        if (state.current().isFinal()) {
+            return;
+        }
+        epoch.next();
+        hasLease = false;
+        updates.stop();
+        env.renewer().stopRenewing(leaseId);
+        if (pending != null) {
+            env.calls().releaseId(pending.id());
+            pending = null;
+        }
+        desired.failWaiters(new IllegalStateException("registration: " + last + " (expected: open)"));
+        env.renewer().counts().recordTermination(last);
+        transitionTo(last);
+        env.notifier().completions().execute(() -> terminated.complete(null));
+    }
+
+    private void transitionTo(RegistrationState next) {
+        RegistrationState previous = state.current();
+        if (!previous.equals(next)) {
+            state.set(next);
+            env.notifier().dispatch(() -> options.listener().stateChanged(previous, next));
+        }
+        if (next instanceof RegistrationState.Registered || next.isFinal()) {
+            env.notifier().completions().execute(() -> settled.complete(next));
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.serviceregistry.client.internal.lease;
+
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.RegisterCondition;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RequestId;
+
+/** A Register request in flight, and whether it may have been applied. Confined to the scheduler's thread. */
+final class PendingRegistration {
+
+    final RegisterRequest request;
+    final InstanceSpec spec;
+    final long version; // version of the desired spec
+    final RegisterCondition condition;
+    /** True if this request follows one with a lost outcome. A conflicting registration is then a newer one, and fences this client. */
+    final boolean reclaiming;
+
+    final long firstSentNanos;
+    boolean maybeApplied;
+
+    PendingRegistration(
+            RegisterRequest request,
+            InstanceSpec spec,
+            long version,
+            RegisterCondition condition,
+            boolean reclaiming,
+            long firstSentNanos) {
+        this.request = request;
+        this.spec = spec;
+        this.version = version;
+        this.condition = condition;
+        this.reclaiming = reclaiming;
+        this.firstSentNanos = firstSentNanos;
+    }
+
+    RequestId id() {
+        return request.getRequestId();
+    }
+}

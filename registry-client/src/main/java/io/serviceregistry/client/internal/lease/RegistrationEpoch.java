@@ -1,0 +1,110 @@
+package io.serviceregistry.client.internal.lease;
+
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.SerialScheduler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/**
+ * A generation counter for the asynchronous work of one registration. Responses and retries that belong to an earlier epoch are discarded.
+ *
+ * <p>Confined to the scheduler's thread, on which it also delivers responses.
+ */
+final class RegistrationEpoch {
+
+    private final SerialScheduler scheduler;
+    private final Backoff backoff;
+    private final RegistrationLimiter limiter;
+    private int number;
+    private int failures; // consecutive
+
+    RegistrationEpoch(SerialScheduler scheduler, Backoff backoff, RegistrationLimiter limiter) {
+        this.scheduler = scheduler;
+        this.backoff = backoff;
+        this.limiter = limiter;
+    }
+
+    /** Starts a new epoch, which invalidates all work in flight. */
+    void next() {
+        number++;
+        limiter.release(this);
+    }
+
+    /**
+     * Runs a step once the {@linkplain RegistrationLimiter limiter} grants a permit. The permit is released on success, on a retry, or when the epoch
+     * ends.
+     */
+    void runWithPermit(Runnable step) {
+        if (limiter.tryAcquire(this, () -> after(0, step))) {
+            step.run();
+        }
+    }
+
+    /** Resets the failure count and releases the permit. */
+    void onSuccess() {
+        failures = 0;
+        limiter.release(this);
+    }
+
+    /** Handles the result of a future, unless the epoch has ended by then. */
+    <T> void onCompletion(CompletableFuture<T> future, Consumer<T> onResponse, Consumer<RegistryException> onFailure) {
+        onCompletion(future, onResponse, onFailure, late -> {});
+    }
+
+    /** Handles the result of a future. A response that arrives after the epoch has ended goes to the last callback instead. */
+    <T> void onCompletion(
+            CompletableFuture<T> future,
+            Consumer<T> onResponse,
+            Consumer<RegistryException> onFailure,
+            Consumer<T> onStale) {
+        int epoch = number;
+        CompletableFuture<?> unused = future.whenComplete((value, thrown) -> scheduler.execute(() -> {
+            if (thrown != null) {
+                if (number == epoch) {
+                    onFailure.accept(asRegistryException(thrown));
+                }
+            } else if (number == epoch) {
+                onResponse.accept(value);
+            } else {
+                onStale.accept(value);
+            }
+        }));
+    }
+
+    /** Schedules a retry with exponential backoff. The retry is skipped if the epoch has ended by then. */
+    void retry(Runnable again) {
+        failures++;
+        limiter.release(this);
+        after(backoff.delayNanos(failures), again);
+    }
+
+    /** Schedules a retry, with a longer backoff if {@code error} is an authentication or permission error. */
+    void retry(RegistryException error, Runnable again) {
+        failures++;
+        limiter.release(this);
+        after(
+                error instanceof AccessRefusedException
+                        ? backoff.slowDelayNanos(failures)
+                        : backoff.delayNanos(failures),
+                again);
+    }
+
+    private void after(long delayNanos, Runnable again) {
+        int epoch = number;
+        scheduler.schedule(delayNanos, () -> {
+            if (number == epoch) {
+                again.run();
+            }
+        });
+    }
+
+    private static RegistryException asRegistryException(Throwable thrown) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        return cause instanceof RegistryException known ? known : GrpcExceptionMapper.clientBug(cause);
+    }
+}

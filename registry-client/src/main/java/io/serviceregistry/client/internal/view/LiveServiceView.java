@@ -1,0 +1,265 @@
+package io.serviceregistry.client.internal.view;
+
+import io.serviceregistry.client.EmptyReason;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceEvent;
+import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.ServiceSnapshot.Source;
+import io.serviceregistry.client.ViewChange;
+import io.serviceregistry.client.ViewListener;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.WatchState;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.call.ListenerNotifier;
+import io.serviceregistry.client.internal.call.RecoveringScheduler;
+import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.watch.ReconnectingWatch;
+import io.serviceregistry.client.internal.watch.WatchObserver;
+import io.serviceregistry.client.internal.watch.WatchUpdate;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An in-memory view of one service, kept up to date by a watch on all its instances.
+ *
+ * <p>Until the registry responds, the view serves the cache file, or else the fallback addresses. It then mirrors the registry, with one
+ * exception: if the registry's history has changed because its data was lost or restored, the missing instances are retained as
+ * {@link OrphanedInstances orphans} for as long as they may still register again.
+ *
+ * <p>Updated on the scheduler's thread. {@link #current} may be called from any thread.
+ */
+public final class LiveServiceView implements WatchObserver {
+
+    private static final Logger log = LoggerFactory.getLogger(LiveServiceView.class);
+
+    private final ViewQuery query;
+    private final Environment env;
+    private final ReconnectingWatch watch;
+    private final @Nullable ViewCacheWriter saver;
+    private final OrphanedInstances orphans = new OrphanedInstances();
+    private final RecoveringScheduler expiry;
+    private final List<ListenerEntry> listeners = new ArrayList<>();
+    private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
+    private List<Instance> reported = List.of();
+    private EmptyReason emptyReason = EmptyReason.UNRECOGNIZED;
+    private long revision;
+    private volatile ServiceSnapshot current;
+
+    private record ListenerEntry(ViewListener listener, ListenerNotifier notifier) {}
+
+    /** The dependencies shared by all views of a client. {@code scheduler} must be the scheduler of {@code watches}. */
+    public record Environment(
+            SerialScheduler scheduler,
+            ReconnectingWatch.Environment watches,
+            ListenerNotifier notifier,
+            InstantSource wallClock) {}
+
+    /** Creates a view and loads its cache file, if any. No node is contacted before {@link #start}. */
+    public LiveServiceView(ViewQuery query, Environment env) {
+        this.query = query;
+        this.env = env;
+        Path directory = query.cacheDirectory();
+        ViewCacheFile file = directory == null ? null : new ViewCacheFile(directory, query);
+        this.saver = file == null
+                ? null
+                : new ViewCacheWriter(file, env.scheduler(), env.notifier().completions());
+        this.current = initialSnapshot(file == null ? Optional.empty() : file.load());
+        this.expiry = new RecoveringScheduler(env.scheduler(), this::expireOrphans);
+        this.watch = new ReconnectingWatch(watchQuery(query), this, env.watches(), true);
+    }
+
+    private ServiceSnapshot initialSnapshot(Optional<SavedView> saved) {
+        if (saved.isPresent()) {
+            cluster = saved.get().cluster();
+            revision = saved.get().revision();
+            return ServiceSnapshot.cache(
+                    revision, saved.get().instances(), saved.get().savedAt());
+        }
+        return query.fallback().isEmpty()
+                ? ServiceSnapshot.NONE
+                : ServiceSnapshot.fallback(FallbackInstances.of(query));
+    }
+
+    /** Returns a linearizable query for all instances, including unhealthy ones, so that the view can report why none is healthy. */
+    private static WatchQuery watchQuery(ViewQuery query) {
+        return new WatchQuery(
+                query.namespace(),
+                List.of(query.service()),
+                InstanceFilter.ALL,
+                query.selector(),
+                ReadOptions.linearizable());
+    }
+
+    /** Starts the view's watch. */
+    public LiveServiceView start() {
+        watch.start();
+        return this;
+    }
+
+    public ViewQuery query() {
+        return query;
+    }
+
+    /** Returns the watch that updates this view. */
+    public ReconnectingWatch watch() {
+        return watch;
+    }
+
+    /** Returns the current snapshot of the service. */
+    public ServiceSnapshot current() {
+        return current;
+    }
+
+    /** Returns an upper bound for the age of the current snapshot, or empty if it is unknown. */
+    public Optional<Duration> age() {
+        ServiceSnapshot known = current;
+        return known.source() == Source.CACHE
+                ? known.savedAt()
+                        .map(savedAt ->
+                                Duration.between(savedAt, env.wallClock().instant()))
+                : watch.age();
+    }
+
+    /** Adds a listener, which receives the current snapshot and then every change. A null executor means the client's listener thread. */
+    public void addListener(ViewListener listener, @Nullable Executor executor) {
+        ListenerNotifier notifier = executor == null
+                ? env.notifier()
+                : new ListenerNotifier(executor, env.notifier().completions());
+        env.scheduler().execute(() -> {
+            listeners.add(new ListenerEntry(listener, notifier));
+            ServiceSnapshot known = current;
+            List<InstanceEvent> events = SnapshotDifference.between(List.of(), known.all(), known.revision());
+            notifier.dispatch(() -> listener.changed(new ViewChange(ServiceSnapshot.NONE, known, events)));
+        });
+    }
+
+    /** Removes a listener. Notifications that are already queued are still delivered. */
+    public void removeListener(ViewListener listener) {
+        env.scheduler().execute(() -> listeners.removeIf(each -> each.listener() == listener));
+    }
+
+    /** Closes the view, which keeps serving its last snapshot. The future completes once the cache file, if any, is written. */
+    public CompletableFuture<Void> close() {
+        return watch.close()
+                .thenCompose(unused -> saver == null ? CompletableFuture.<Void>completedFuture(null) : saver.flush());
+    }
+
+    @Override
+    public void synced(WatchUpdate.Synced step) {
+        long now = env.scheduler().nowNanos();
+        Set<InstanceKey> named = step.current().instances().keySet();
+        EmptyReason given = step.emptyReasons().get(query.service());
+        boolean sameHistory =
+                step.cluster().continues(cluster) && step.current().revision() >= revision;
+        boolean explained = sameHistory && (given != null || !named.isEmpty());
+        if (explained) {
+            orphans.clear();
+        } else if (current.source() != Source.FALLBACK) {
+            current.all().stream()
+                    .filter(instance -> !named.contains(instance.key()))
+                    .forEach(instance -> orphans.add(instance, now));
+        }
+        named.forEach(orphans::resolve);
+        if (!orphans.isEmpty()) {
+            log.warn(
+                    "{} instances of {} are missing from the registry without explanation; retaining them for now",
+                    orphans.instances().size(),
+                    query.service());
+        }
+        cluster = step.cluster();
+        emptyReason = given == null ? EmptyReason.UNRECOGNIZED : given;
+        setReported(step.current().all(), step.current().revision());
+        publish(null);
+        scheduleOrphanExpiry();
+    }
+
+    @Override
+    public void changed(WatchUpdate.Changed step) {
+        boolean plain = orphans.isEmpty() && current.source() == Source.REGISTRY;
+        step.changes().events().forEach(event -> orphans.resolve(event.key()));
+        // The registry does not report instances that a selector excludes, so the service may still exist.
+        emptyReason = query.selector().isEmpty() ? EmptyReason.NO_SUCH_SERVICE : EmptyReason.FILTERED_OUT;
+        setReported(step.current().all(), step.current().revision());
+        publish(plain ? step.changes().events() : null);
+    }
+
+    @Override
+    public boolean acceptsUnknownAge() {
+        return revision == 0;
+    }
+
+    @Override
+    public void stateChanged(WatchState previous, WatchState next) {
+        for (ListenerEntry each : List.copyOf(listeners)) {
+            each.notifier().dispatch(() -> each.listener().stateChanged(previous, next));
+        }
+    }
+
+    private void setReported(List<Instance> instances, long atRevision) {
+        reported = instances;
+        revision = atRevision;
+    }
+
+    /** Publishes and saves a new snapshot. If {@code events} is null, they are computed by comparison with the previous snapshot. */
+    private void publish(@Nullable List<InstanceEvent> events) {
+        ServiceSnapshot previous = current;
+        ServiceSnapshot next = ServiceSnapshot.registry(revision, withOrphans(), emptyReason);
+        current = orphans.isEmpty() ? next : next.kept();
+        save();
+        ServiceSnapshot known = current;
+        ViewChange change = new ViewChange(
+                previous,
+                known,
+                events != null ? events : SnapshotDifference.between(previous.all(), known.all(), revision));
+        for (ListenerEntry each : List.copyOf(listeners)) {
+            each.notifier().dispatch(() -> each.listener().changed(change));
+        }
+    }
+
+    private List<Instance> withOrphans() {
+        if (orphans.isEmpty()) {
+            return reported;
+        }
+        List<Instance> all = new ArrayList<>(reported);
+        all.addAll(orphans.instances());
+        all.sort(Comparator.comparing(Instance::key));
+        return all;
+    }
+
+    private void save() {
+        // Skip empty views, which are useless at startup, and views with orphans, which differ from the registry.
+        if (saver != null
+                && current.source() == Source.REGISTRY
+                && !current.all().isEmpty()) {
+            saver.save(new SavedView(
+                    cluster, revision, current.all(), env.wallClock().instant()));
+        }
+    }
+
+    private void scheduleOrphanExpiry() {
+        orphans.nanosLeft(env.scheduler().nowNanos()).ifPresent(nanos -> expiry.schedule(nanos, this::expireOrphans));
+    }
+
+    private void expireOrphans() {
+        orphans.expire(env.scheduler().nowNanos());
+        if (withOrphans().size() < current.all().size()) {
+            publish(null);
+        }
+        scheduleOrphanExpiry();
+    }
+}

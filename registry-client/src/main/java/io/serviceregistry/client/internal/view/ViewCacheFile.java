@@ -1,0 +1,123 @@
+package io.serviceregistry.client.internal.view;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.model.ClientResponseMapper;
+import io.serviceregistry.client.internal.model.InstanceProtoEncoder;
+import io.serviceregistry.proto.v1.DiscoverResponse;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cache file of a view. It contains a magic number, a CRC-32C of the rest, the save time in epoch milliseconds, and a {@code Discover}
+ * response.
+ *
+ * <p>The file is replaced atomically, and a corrupt file is ignored. It is not fsynced, so a power loss may leave an older version.
+ */
+final class ViewCacheFile {
+
+    private static final Logger log = LoggerFactory.getLogger(ViewCacheFile.class);
+
+    private static final long MAGIC = 0x5256_4945_5700_0001L; // "RVIEW", version 1
+    private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES;
+    private static final int MAX_READABLE_NAME = 60; // leaves space for the digest within a 255-byte file name
+
+    private final Path file;
+
+    /** Locates the cache file of a query in a directory. Queries that select different instances use different files. */
+    ViewCacheFile(Path directory, ViewQuery query) {
+        this.file = directory.resolve(name(query));
+    }
+
+    /** Atomically replaces the file's content. */
+    void save(SavedView view) throws IOException {
+        byte[] response = DiscoverResponse.newBuilder()
+                .setHeader(ResponseHeader.newBuilder()
+                        .setClusterId(view.cluster().clusterId())
+                        .setFoundingId(view.cluster().foundingId())
+                        .setRevision(view.revision()))
+                .addAllInstances(
+                        view.instances().stream().map(InstanceProtoEncoder::of).toList())
+                .build()
+                .toByteArray();
+        ByteBuffer content = ByteBuffer.allocate(HEADER_BYTES + response.length);
+        content.putLong(MAGIC).putInt(0).putLong(view.savedAt().toEpochMilli()).put(response);
+        content.putInt(Long.BYTES, checksum(content));
+        Path directory = file.toAbsolutePath().getParent();
+        Files.createDirectories(directory);
+        Path fresh = Files.createTempFile(directory, "view-", ".tmp");
+        try {
+            Files.write(fresh, content.array());
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } finally {
+            Files.deleteIfExists(fresh);
+        }
+    }
+
+    /** Returns the saved view, or empty if the file is missing, unreadable or corrupt. */
+    Optional<SavedView> load() {
+        try {
+            ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
+            if (content.remaining() < HEADER_BYTES
+                    || content.getLong(0) != MAGIC
+                    || content.getInt(Long.BYTES) != checksum(content)) {
+                log.warn("Ignoring view cache file {}: it is corrupt or has an unsupported version", file);
+                return Optional.empty();
+            }
+            content.position(HEADER_BYTES);
+            DiscoverResponse response = DiscoverResponse.parseFrom(content.slice());
+            return Optional.of(new SavedView(
+                    ClusterIdentity.of(response.getHeader()),
+                    response.getHeader().getRevision(),
+                    ClientResponseMapper.instances(response).instances(),
+                    Instant.ofEpochMilli(content.getLong(Long.BYTES + Integer.BYTES))));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            // IllegalArgumentException indicates a value that no node would send.
+            log.warn("Ignoring view cache file {}: it cannot be parsed", file, e);
+            return Optional.empty();
+        } catch (IOException e) {
+            log.warn("Ignoring view cache file {}: it cannot be read: {}", file, e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private static int checksum(ByteBuffer content) {
+        CRC32C crc = new CRC32C();
+        crc.update(content.duplicate().position(Long.BYTES + Integer.BYTES).limit(content.capacity()));
+        return (int) crc.getValue();
+    }
+
+    /** Returns a file name with a readable prefix and a digest, which keeps it unique for any namespace, service and selector. */
+    private static String name(ViewQuery query) {
+        String identity = query.namespace() + '\n' + query.service() + '\n' + query.selector();
+        String readable = (query.namespace() + '.' + query.service()).replaceAll("[^A-Za-z0-9._-]", "_");
+        return readable.substring(0, Math.min(MAX_READABLE_NAME, readable.length())) + '-'
+                + sha256(identity).substring(0, 16) + ".view";
+    }
+
+    private static String sha256(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e); // every JVM supports SHA-256
+        }
+    }
+}

@@ -1,0 +1,461 @@
+package io.serviceregistry.client.internal.watch;
+
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.ErrorDetails;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.Outcome;
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.client.WatchState;
+import io.serviceregistry.client.WatchedInstances;
+import io.serviceregistry.client.internal.call.AttemptFailure;
+import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.CallKind;
+import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.NodeSelector;
+import io.serviceregistry.client.internal.call.RecoveringScheduler;
+import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.model.ClientWatchMapper;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.proto.v1.WatchResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A watch that survives stream failures. If a stream closes or stays idle for too long, the watch reconnects to another node and resumes
+ * from its last revision.
+ *
+ * <p>The state changes on the scheduler's thread. Public methods may be called from any thread.
+ */
+public final class ReconnectingWatch {
+
+    /** Time without a response after which a watch stream is considered dead. Nodes send a message at least every five seconds. */
+    static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    /** Staleness above which a node may be partitioned, so that the watch moves to another node. */
+    static final long STALE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** Maximum random delay before the first reconnect, until a node has announced its own value. */
+    static final long DEFAULT_SPREAD_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** Errors which mean that a node has data but cannot guarantee the requested freshness. */
+    private static final Set<ErrorReason> FRESHNESS_ERRORS =
+            EnumSet.of(ErrorReason.NO_QUORUM, ErrorReason.NO_LEADER, ErrorReason.NOT_FRESH_ENOUGH);
+
+    /** Metadata key in NOT_READY errors from a restarted node that has no quorum but serves LOCAL reads. */
+    private static final String STALE_READS = "stale_reads";
+
+    private static final Logger log = LoggerFactory.getLogger(ReconnectingWatch.class);
+
+    private final WatchQuery query;
+    private final WatchObserver observer;
+    private final boolean allowStale;
+    private final Environment env;
+    private final RecoveringScheduler loop;
+    private final WatchResponseAssembler watched = new WatchResponseAssembler();
+    private final Set<String> tried = new HashSet<>();
+    private int failures;
+    private int freshnessErrors;
+    private long spreadNanos = DEFAULT_SPREAD_NANOS;
+    private boolean freshWhenSynced;
+    private long openedAtNanos;
+    private int attempt;
+    private WatchStreams.@Nullable Stream stream;
+    private String node = "";
+    private boolean established;
+    private boolean resumed;
+    private long credentialsAtSnapshot;
+    private long lastResponseNanos;
+    private long movedAtNanos;
+
+    private volatile WatchedInstances current = WatchedInstances.NONE;
+    private volatile @Nullable Long freshAtNanos;
+    private volatile CompletableFuture<Void> synced = new CompletableFuture<>();
+    private WatchState state; // guarded by this
+
+    /**
+     * The dependencies shared by all watches of a client.
+     *
+     * @param onTerminated called once for each watch that terminates
+     * @param credentialChanges a counter that increases whenever the token or the client certificate changes
+     */
+    public record Environment(
+            SerialScheduler scheduler,
+            WatchStreams streams,
+            NodeSelector nodes,
+            Backoff backoff,
+            InstantSource wallClock,
+            Consumer<ReconnectingWatch> onTerminated,
+            LongSupplier credentialChanges) {
+        /** Creates the environment of a client whose credentials never change. */
+        public Environment(
+                SerialScheduler scheduler,
+                WatchStreams streams,
+                NodeSelector nodes,
+                Backoff backoff,
+                InstantSource wallClock,
+                Consumer<ReconnectingWatch> onTerminated) {
+            this(scheduler, streams, nodes, backoff, wallClock, onTerminated, () -> 0);
+        }
+    }
+
+    /** Creates a watch that does not fall back to stale reads. */
+    public ReconnectingWatch(WatchQuery query, WatchObserver observer, Environment env) {
+        this(query, observer, env, false);
+    }
+
+    /** Creates a watch that, if its last argument is true, accepts a stale snapshot when no node can provide the requested freshness. */
+    public ReconnectingWatch(WatchQuery query, WatchObserver observer, Environment env, boolean allowStale) {
+        this.query = query;
+        this.allowStale = allowStale;
+        this.observer = observer;
+        this.env = env;
+        this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
+        this.state = new WatchState.Connecting(env.wallClock().instant(), null);
+        this.movedAtNanos = loop.nowNanos() - STALE_NANOS;
+    }
+
+    public WatchQuery query() {
+        return query;
+    }
+
+    /** Returns the watched instances as last reported by the registry. */
+    public WatchedInstances current() {
+        return current;
+    }
+
+    /** Returns an upper bound for the age of the watched instances, or empty if it is unknown. */
+    public Optional<Duration> age() {
+        Long fresh = freshAtNanos;
+        return fresh == null ? Optional.empty() : Optional.of(Duration.ofNanos(loop.nowNanos() - fresh));
+    }
+
+    public synchronized WatchState state() {
+        return state;
+    }
+
+    /**
+     * Returns a future that completes on the scheduler's thread once the watch has synced. It fails if the watch terminates or access is
+     * denied before then.
+     */
+    public CompletableFuture<Void> synced() {
+        return synced;
+    }
+
+    /** Waits until the state matches {@code wanted} or the timeout elapses, and returns the state at that time. */
+    public synchronized WatchState await(Predicate<WatchState> wanted, long timeoutNanos) throws InterruptedException {
+        long deadline = System.nanoTime() + timeoutNanos;
+        while (!wanted.test(state)) {
+            long left = deadline - System.nanoTime();
+            if (left <= 0) {
+                break;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, left);
+        }
+        return state;
+    }
+
+    public void start() {
+        loop.execute(this::connect);
+    }
+
+    /** Closes the watch. The future completes once it has terminated. */
+    public CompletableFuture<Void> close() {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        loop.execute(() -> {
+            try {
+                terminate(new WatchState.Closed());
+            } finally {
+                ended.complete(null);
+            }
+        });
+        return ended;
+    }
+
+    /** Recovers from an exception by requesting a full snapshot from another node, in case this node caused it. */
+    private void recover() {
+        if (!state().isFinal()) {
+            watched.clearResumePoint();
+            env.nodes().markFailed(node, loop.nowNanos());
+            reconnect(null, 0);
+        }
+    }
+
+    private void connect() {
+        if (state().isFinal()) {
+            return;
+        }
+        if (tried.size() >= env.nodes().ring().size()) {
+            tried.clear(); // all nodes were tried: start a new round
+        }
+        long now = loop.nowNanos();
+        node = env.nodes().pickForReading(tried, now);
+        tried.add(node);
+        established = false;
+        lastResponseNanos = now;
+        openedAtNanos = now;
+        watched.discardPartial();
+        freshWhenSynced = false;
+        WatchRequest request;
+        resumed = watched.canResume();
+        if (resumed) {
+            request = ClientWatchMapper.resume(
+                    query, watched.cluster(), watched.current().revision());
+        } else {
+            credentialsAtSnapshot = env.credentialChanges().getAsLong();
+            ReadOptions read = read();
+            freshWhenSynced = read.consistency() == ReadOptions.Consistency.LINEARIZABLE;
+            request = ClientWatchMapper.fromSnapshot(query, read);
+        }
+        int number = ++attempt;
+        stream = env.streams().open(node, request, new WatchStreams.Reader() {
+            @Override
+            public void onWatchResponse(WatchResponse response) {
+                if (number == attempt) {
+                    loop.runStep(() -> handleResponse(response));
+                }
+            }
+
+            @Override
+            public void onWatchFailure(AttemptFailure failure) {
+                if (number == attempt) {
+                    loop.runStep(() -> handleFailure(failure));
+                }
+            }
+        });
+        scheduleLivenessCheck(number);
+    }
+
+    /** Returns the requested read options, or a local read if stale data is allowed and every node has failed to guarantee freshness. */
+    private ReadOptions read() {
+        boolean allRejected = freshnessErrors >= env.nodes().ring().size();
+        return allowStale && allRejected ? ReadOptions.local() : query.read();
+    }
+
+    /** Periodically checks the current stream, and reconnects if it is idle or its node has left the ring. */
+    private void scheduleLivenessCheck(int number) {
+        loop.schedule(IDLE_TIMEOUT_NANOS / 3, () -> {
+            if (number != attempt || state().isFinal()) {
+                return;
+            }
+            if (loop.nowNanos() - lastResponseNanos >= IDLE_TIMEOUT_NANOS) {
+                log.info("Watch stream from node {} timed out; switching to another node", node);
+                env.nodes().markFailed(node, loop.nowNanos());
+                reconnect(unavailable(ErrorReason.UNREACHABLE, "the stream timed out"), 0);
+            } else if (!env.nodes().ring().contains(node)) {
+                log.debug("Node {} is no longer a member; moving the watch to another node", node);
+                reconnect(unavailable(ErrorReason.UNREACHABLE, "the node is no longer a member"), 0);
+            } else {
+                scheduleLivenessCheck(number);
+            }
+        });
+    }
+
+    private void handleResponse(WatchResponse response) {
+        // Check only now: the stream's token is not read until it has a connection.
+        if (resumed
+                && !established
+                && dependsOnPermissions()
+                && env.credentialChanges().getAsLong() != credentialsAtSnapshot) {
+            watched.clearResumePoint();
+            reconnect(null, 0);
+            return;
+        }
+        lastResponseNanos = loop.nowNanos();
+        WatchUpdate step = watched.applyResponse(response);
+        current = watched.current();
+        if (response.hasSynced()) {
+            env.nodes().observeHeader(node, response.getSynced().getHeader());
+            updateSpread(response.getSynced().getReconnectSpreadMillis());
+            // The age of a non-linearizable snapshot is unknown until the next bookmark.
+            freshAtNanos = freshWhenSynced ? Long.valueOf(openedAtNanos) : freshAtNanos;
+        } else if (response.hasBookmark()) {
+            env.nodes().observeHeader(node, response.getBookmark().getHeader());
+            updateSpread(response.getBookmark().getReconnectSpreadMillis());
+        }
+        if (step instanceof WatchUpdate.Synced synced) {
+            observer.synced(synced);
+        } else if (step instanceof WatchUpdate.Changed changed) {
+            observer.changed(changed);
+        }
+        if (step != null || response.hasBookmark()) {
+            markFollowing();
+        }
+        if (response.hasBookmark()) {
+            checkFreshness(response.getBookmark().getHeader());
+        }
+    }
+
+    /** Returns true for a watch of a whole namespace, whose content depends on permissions and cannot be resumed after they change. */
+    private boolean dependsOnPermissions() {
+        return query.services().isEmpty();
+    }
+
+    private void markFollowing() {
+        if (!established) {
+            established = true;
+            failures = 0;
+            freshnessErrors = 0;
+            tried.clear();
+            tried.add(node);
+            env.nodes().markHealthy(node);
+            transitionTo(new WatchState.Following(node));
+        }
+    }
+
+    private void updateSpread(int millis) {
+        if (millis > 0) {
+            spreadNanos = TimeUnit.MILLISECONDS.toNanos(millis);
+        }
+    }
+
+    /** Updates the data's age from a bookmark, and moves to another node if it is too old. A partitioned node keeps sending bookmarks. */
+    private void checkFreshness(ResponseHeader header) {
+        long ageNanos = header.hasAgeMillis() && !header.getAgeUnknown()
+                ? TimeUnit.MILLISECONDS.toNanos(header.getAgeMillis())
+                : Long.MAX_VALUE;
+        if (ageNanos != Long.MAX_VALUE) {
+            Long known = freshAtNanos;
+            long fresh = lastResponseNanos - ageNanos;
+            freshAtNanos = known == null || fresh - known > 0 ? Long.valueOf(fresh) : known;
+        }
+        boolean mayMove = lastResponseNanos - movedAtNanos >= STALE_NANOS
+                && env.nodes().ring().size() > 1;
+        if (ageNanos > STALE_NANOS && mayMove) {
+            log.info("Node {} is stale and may be partitioned; moving the watch to another node", node);
+            movedAtNanos = lastResponseNanos;
+            reconnect(unavailable(ErrorReason.NO_QUORUM, "the node has no quorum, so its data may be stale"), 0);
+        }
+    }
+
+    private void handleFailure(AttemptFailure failure) {
+        RegistryException error = GrpcExceptionMapper.toException(failure, CallKind.READ, "Watch at " + node);
+        log.debug("A watch stream failed: {}", error.getMessage());
+        if (error.reason() == ErrorReason.INVALID_FIELD) {
+            terminate(new WatchState.Rejected(error));
+            return;
+        }
+        if (error instanceof AccessRefusedException && state().refusal().isEmpty()) {
+            log.warn(
+                    "The registry denied access for the watch of {}; retrying: {}",
+                    query.services(),
+                    error.getMessage());
+        }
+        boolean permissionsChanged =
+                error.reason() == ErrorReason.PERMISSION_CHANGED || error instanceof AccessRefusedException;
+        if (error.reason() == ErrorReason.REVISION_IN_FUTURE || (permissionsChanged && dependsOnPermissions())) {
+            watched.clearResumePoint();
+        }
+        boolean offersStale = error.details().metadata().containsKey(STALE_READS) && observer.acceptsUnknownAge();
+        freshnessErrors += FRESHNESS_ERRORS.contains(error.reason()) || offersStale ? 1 : 0;
+        if (GrpcExceptionMapper.isNotARegistryNode(failure)) {
+            env.nodes().markWrongAddress(node);
+        } else if (GrpcExceptionMapper.isNodeUnhealthy(error)) {
+            env.nodes().markFailed(node, loop.nowNanos());
+        }
+        boolean elsewhere = GrpcExceptionMapper.isNodeSpecific(error)
+                && tried.size() < env.nodes().ring().size();
+        reconnect(error, elsewhere ? 0 : GrpcExceptionMapper.retryDelay(failure).toNanos());
+    }
+
+    private RegistryException unavailable(ErrorReason reason, String detail) {
+        return new UnavailableException(
+                "Watch at " + node + ": " + detail,
+                new ErrorDetails(reason, Outcome.NOT_APPLIED, true, Map.of()),
+                null);
+    }
+
+    /**
+     * Closes the stream and schedules a new one. To avoid a thundering herd, the first delay is random within the spread that the node
+     * announced. Later delays use exponential backoff.
+     *
+     * @param retryAfterNanos the retry delay that the node requested, which is added to the delay
+     */
+    private void reconnect(@Nullable RegistryException cause, long retryAfterNanos) {
+        attempt++;
+        WatchStreams.Stream open = stream;
+        stream = null;
+        if (open != null) {
+            open.cancel();
+        }
+        if (!(state() instanceof WatchState.Connecting) || cause != null) {
+            transitionTo(new WatchState.Connecting(since(), cause));
+        }
+        failures++;
+        int number = attempt;
+        long wait = failures == 1
+                ? env.backoff().withinNanos(spreadNanos)
+                : env.backoff().delayNanos(failures - 1);
+        if (cause instanceof AccessRefusedException) {
+            wait = env.backoff().slowDelayNanos(failures);
+        }
+        loop.schedule(retryAfterNanos + wait, () -> {
+            if (number == attempt) {
+                connect();
+            }
+        });
+    }
+
+    private Instant since() {
+        return state() instanceof WatchState.Connecting connecting
+                ? connecting.since()
+                : env.wallClock().instant();
+    }
+
+    private void terminate(WatchState last) {
+        if (state().isFinal()) {
+            return;
+        }
+        attempt++;
+        WatchStreams.Stream open = stream;
+        stream = null;
+        try {
+            transitionTo(last);
+        } finally {
+            env.onTerminated().accept(this);
+            if (open != null) {
+                open.cancel();
+            }
+        }
+    }
+
+    private void transitionTo(WatchState next) {
+        if (next instanceof WatchState.Following && synced.isCompletedExceptionally()) {
+            synced = new CompletableFuture<>(); // the previous future failed with an access error
+        }
+        WatchState previous;
+        synchronized (this) {
+            previous = state;
+            state = next;
+            notifyAll();
+        }
+        if (next instanceof WatchState.Following) {
+            synced.complete(null);
+        } else if (next instanceof WatchState.Rejected rejected) {
+            synced.completeExceptionally(rejected.cause());
+        } else if (next instanceof WatchState.Closed) {
+            synced.completeExceptionally(new IllegalStateException("watch: closed (expected: open)"));
+        }
+        next.refusal().ifPresent(synced::completeExceptionally);
+        if (!previous.equals(next)) {
+            observer.stateChanged(previous, next);
+        }
+    }
+}

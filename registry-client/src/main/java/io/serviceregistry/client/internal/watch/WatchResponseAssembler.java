@@ -1,0 +1,113 @@
+package io.serviceregistry.client.internal.watch;
+
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceChanges;
+import io.serviceregistry.client.InstanceEvent;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.WatchedInstances;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.model.ClientWatchMapper;
+import io.serviceregistry.proto.v1.WatchChanges;
+import io.serviceregistry.proto.v1.WatchResponse;
+import io.serviceregistry.proto.v1.WatchSynced;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the watched instances from watch responses. A multi-part snapshot or change becomes visible only with its last part. Confined to
+ * one thread.
+ */
+final class WatchResponseAssembler {
+
+    private WatchedInstances current = WatchedInstances.NONE;
+    private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
+    private final Map<InstanceKey, Instance> partialSnapshot = new HashMap<>();
+    private final List<InstanceEvent> partialEvents = new ArrayList<>();
+
+    /** Returns the instances as of the last complete update. */
+    WatchedInstances current() {
+        return current;
+    }
+
+    /** Returns the cluster that sent the instances, or {@link ClusterIdentity#UNKNOWN} before the first snapshot. */
+    ClusterIdentity cluster() {
+        return cluster;
+    }
+
+    /** Returns true if a new stream can resume from the current revision. */
+    boolean canResume() {
+        return !cluster.clusterId().isEmpty();
+    }
+
+    /** Makes the next stream start with a snapshot. The current instances stay visible until that snapshot is complete. */
+    void clearResumePoint() {
+        cluster = ClusterIdentity.UNKNOWN;
+    }
+
+    /** Discards any partially received snapshot or change. */
+    void discardPartial() {
+        partialSnapshot.clear();
+        partialEvents.clear();
+    }
+
+    /** Applies a response. Returns the resulting update, or null if the response completes none. */
+    @Nullable
+    WatchUpdate applyResponse(WatchResponse response) {
+        return switch (response.getContentCase()) {
+            case SNAPSHOT -> {
+                response.getSnapshot().getInstancesList().forEach(wire -> {
+                    Instance instance = ClientWatchMapper.instance(wire);
+                    partialSnapshot.put(instance.key(), instance);
+                });
+                yield null;
+            }
+            case SYNCED -> synced(response.getSynced());
+            case CHANGES -> changed(response.getChanges());
+            case BOOKMARK -> {
+                current = new WatchedInstances(
+                        Math.max(current.revision(), response.getBookmark().getRevision()), current.instances());
+                yield null;
+            }
+            case RESYNC -> {
+                discardPartial();
+                yield null;
+            }
+            case CONTENT_NOT_SET -> null; // content from a newer schema
+        };
+    }
+
+    private WatchUpdate synced(WatchSynced synced) {
+        WatchedInstances previous = current;
+        current = WatchedInstances.copyOf(synced.getHeader().getRevision(), partialSnapshot);
+        cluster = ClusterIdentity.of(synced.getHeader());
+        discardPartial();
+        return new WatchUpdate.Synced(previous, current, cluster, ClientWatchMapper.emptyReasons(synced));
+    }
+
+    private @Nullable WatchUpdate changed(WatchChanges changes) {
+        changes.getEventsList().forEach(event -> partialEvents.add(ClientWatchMapper.event(event)));
+        if (changes.getContinues()) {
+            return null;
+        }
+        List<InstanceEvent> events = List.copyOf(partialEvents);
+        partialEvents.clear();
+        SortedMap<InstanceKey, Instance> next = new TreeMap<>(current.instances());
+        for (InstanceEvent event : events) {
+            Instance instance = event.instance();
+            if (instance == null) {
+                next.remove(event.key());
+            } else {
+                next.put(event.key(), instance);
+            }
+        }
+        current = new WatchedInstances(changes.getToRevision(), next);
+        return new WatchUpdate.Changed(
+                new InstanceChanges(changes.getFromRevision(), changes.getToRevision(), changes.getCoalesced(), events),
+                current);
+    }
+}

@@ -1,0 +1,172 @@
+package io.serviceregistry.client.internal.channel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.client.testkit.ScriptedNode;
+import io.serviceregistry.node.testkit.DisconnectingServer;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.StatusRequest;
+import io.serviceregistry.proto.v1.StatusResponse;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests connections to nodes, including the unusual host names that container runtimes assign. */
+@Timeout(60)
+@SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
+class NodeChannelPoolTest {
+
+    private final ScriptedNode node = new ScriptedNode("n1");
+    private final int port = NodeAddress.of(node.address()).port();
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"registry_n1", "-n1-", "n1.example", "[2001:db8::7]", "[fe80::7%eth0]"})
+    void connectsToAnyHostNameThatResolves(String host) {
+        String known = host.replaceAll("[\\[\\]]", "");
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(requested.equals(known)))) {
+            assertThat(status(channels, host + ':' + port).join().getReady()).isTrue();
+        }
+    }
+
+    @Test
+    void anUnknownNameFailsTheAttempt() {
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(false))) {
+            assertThatThrownBy(() -> status(channels, "registry_n1:" + port).join())
+                    .isInstanceOf(CompletionException.class)
+                    .hasMessageContaining("the host of registry_n1:" + port + " cannot be resolved");
+        }
+    }
+
+    @Test
+    void unknownHostLogsNoGrpcWarningAndRecovers() {
+        Queue<LogRecord> warnings = new ConcurrentLinkedQueue<>();
+        Handler listener = new Handler() {
+            @Override
+            public void publish(LogRecord entry) {
+                warnings.add(entry);
+            }
+
+            @Override
+            public void flush() {}
+
+            @Override
+            public void close() {}
+        };
+        Logger grpc = Logger.getLogger("io.grpc");
+        grpc.addHandler(listener);
+        AtomicBoolean isKnown = new AtomicBoolean();
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(isKnown.get()))) {
+            for (int i = 0; i < 20; i++) {
+                assertThat(status(channels, "registry_n1:" + port)).failsWithin(Duration.ofSeconds(30));
+            }
+            assertThat(warnings).isEmpty();
+            isKnown.set(true);
+            await().untilAsserted(() ->
+                    assertThat(status(channels, "registry_n1:" + port)).succeedsWithin(Duration.ofSeconds(30)));
+        } finally {
+            grpc.removeHandler(listener);
+        }
+    }
+
+    @Test
+    void reconnectsToTheLastKnownAddressIfDnsFails() {
+        AtomicBoolean namesAreServed = new AtomicBoolean(true);
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(namesAreServed.get()))) {
+            assertThat(status(channels, "registry_n1:" + port).join().getReady())
+                    .isTrue();
+            namesAreServed.set(false);
+            channels.closeAllExcept(List.of());
+            assertThat(status(channels, "registry_n1:" + port).join().getReady())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void attemptsSkipReconnectBackoffAndReachARestartedNode() throws Exception {
+        ConditionFactory polling = await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofSeconds(50));
+        node.stop();
+        try (NodeChannelPool channels = channels(requested -> loopbackIf(true))) {
+            try (DisconnectingServer down = new DisconnectingServer(port)) {
+                polling.untilAsserted(() -> {
+                    assertThat(status(channels, node.address())).failsWithin(Duration.ofSeconds(30));
+                    assertThat(down.connections())
+                            .isGreaterThanOrEqualTo(DisconnectingServer.MORE_THAN_GRPC_BACKOFF_ALLOWS);
+                });
+            }
+            node.restart();
+            polling.untilAsserted(
+                    () -> assertThat(status(channels, node.address())).succeedsWithin(Duration.ofSeconds(30)));
+        }
+    }
+
+    @Test
+    void channelSurvivesAFailureToCreateAThread() {
+        AtomicInteger failuresLeft = new AtomicInteger(1);
+        NodeAddress address = NodeAddress.of("registry_n1:" + port);
+        ManagedChannel channel = NettyChannelBuilder.forTarget(NodeNameResolver.target(address))
+                .nameResolverFactory(
+                        NodeNameResolver.of(address, new LastKnownHostResolver(requested -> loopbackIf(true))))
+                .offloadExecutor(task -> {
+                    if (failuresLeft.getAndDecrement() > 0) {
+                        throw new OutOfMemoryError("unable to create native thread");
+                    }
+                    task.run();
+                })
+                .usePlaintext()
+                .build();
+        try {
+            StatusResponse answer = AdminServiceGrpc.newBlockingStub(channel)
+                    .withWaitForReady()
+                    .withDeadlineAfter(30, TimeUnit.SECONDS)
+                    .status(StatusRequest.getDefaultInstance());
+            assertThat(answer.getReady()).isTrue();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private static NodeChannelPool channels(LastKnownHostResolver.HostLookup hosts) {
+        return new NodeChannelPool(List.of(), Runnable::run, null, null, hosts);
+    }
+
+    private static CompletableFuture<StatusResponse> status(NodeChannelPool channels, String address) {
+        return channels.send(
+                address,
+                AdminServiceGrpc.getStatusMethod(),
+                StatusRequest.getDefaultInstance(),
+                TimeUnit.SECONDS.toNanos(30));
+    }
+
+    private static InetAddress[] loopbackIf(boolean known) throws UnknownHostException {
+        if (!known) {
+            throw new UnknownHostException("nobody");
+        }
+        return InetAddress.getAllByName("localhost");
+    }
+}

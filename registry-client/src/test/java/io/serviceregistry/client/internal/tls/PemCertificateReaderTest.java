@@ -1,0 +1,58 @@
+package io.serviceregistry.client.internal.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.pkitesting.X509Bundle;
+import io.serviceregistry.node.testkit.TestCertificateAuthority;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PemCertificateReaderTest {
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aFileFromWindowsWithNotesBetweenItsCertificatesIsRead(Charset charset) throws Exception {
+        X509Bundle first = new TestCertificateAuthority().root();
+        X509Bundle second = new TestCertificateAuthority().root();
+        String text = '\uFEFF' + first.getCertificatePEM() + "subject=B\u00fcro\n" + second.getCertificatePEM();
+        Path file = Files.writeString(folder.resolve("ca.pem"), text.replaceAll("\\R", "\r\n"), charset);
+        assertThat(PemCertificateReader.read(file)).containsExactly(first.getCertificate(), second.getCertificate());
+    }
+
+    @Test
+    void trustedCertificatesEscapedLineBreaksAndAReversedChainAreRead() throws Exception {
+        TestCertificateAuthority intermediate = new TestCertificateAuthority().intermediate();
+        X509Bundle own = intermediate.node("test", "n1");
+        String text = intermediate.root().getCertificatePEM().replace("CERTIFICATE", "TRUSTED CERTIFICATE")
+                + own.getCertificatePEM()
+                + own.getPrivateKeyPEM();
+        Path file = Files.writeString(
+                folder.resolve("own.pem"), text.replace("\r", "\\r").replace("\n", "\\n"));
+
+        assertThat(ClientCertificateAndKey.read(file, file).chain())
+                .containsExactly(own.getCertificate(), intermediate.root().getCertificate());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', contains no certificate",
+        "-----END PRIVATE KEY-----, contains a private key",
+        "-----BEGIN CERTIFICATE-----AAAA, ends within a certificate",
+        "-----BEGIN CERTIFICATE-----AAAA-----END CERTIFICATE-----, is damaged in certificate 1"
+    })
+    void errorNamesTheFileAndTheProblem(String text, String problem) throws Exception {
+        Path file = Files.writeString(folder.resolve("ca.pem"), text);
+        assertThatThrownBy(() -> PemCertificateReader.read(file))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(file + " " + problem);
+    }
+}

@@ -1,0 +1,25 @@
+package io.serviceregistry.node.api;
+
+import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.BackupOperations;
+import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.NamespaceLister;
+import io.serviceregistry.node.api.operation.RecentChangesReader;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.WatchOperations;
+
+/** All API operations of a node. Its protocol servers share one instance. */
+public record ApiOperations(
+        RegistrationOperations registrations,
+        DiscoveryOperations discovery,
+        WatchOperations watches,
+        AdminOperations administration,
+        StatusOverrideLister overrides,
+        BackupOperations backups,
+        NamespaceLister namespaces,
+        RecentChangesReader pastChanges,
+        GrantOperations granting,
+        ServiceHistoryReader history) {}

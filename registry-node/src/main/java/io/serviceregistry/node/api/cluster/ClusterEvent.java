@@ -1,0 +1,22 @@
+package io.serviceregistry.node.api.cluster;
+
+/**
+ * A cluster event that a node has observed.
+ *
+ * @param nodeId the affected node, which is the former leader if the leader was lost; empty for self-preservation events
+ * @param term the Raft term for leader events, otherwise 0
+ * @param heldService {@code namespace/service} for self-preservation events, otherwise empty
+ */
+public record ClusterEvent(
+        Kind kind, String nodeId, long term, String heldService, long wallMillis, long registryTimeMillis) {
+    /** The type of a cluster event. {@code HOLD_BEGAN} and {@code HOLD_ENDED} refer to self-preservation. */
+    public enum Kind {
+        NODE_STARTED,
+        NODE_LOST,
+        NODE_BACK,
+        LEADER_ELECTED,
+        LEADER_LOST,
+        HOLD_BEGAN,
+        HOLD_ENDED
+    }
+}

@@ -1,0 +1,203 @@
+package io.serviceregistry.node.api.cluster;
+
+import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Records the cluster events that this node observes, for diagnosis after an incident: node restarts and outages, leader changes, and
+ * self-preservation of services.
+ *
+ * <p>Polls the status of the other nodes once a second, or only every {@link #TICKS_IN_CONTACT} seconds if a node responds and Raft is in
+ * contact with it. The last {@link #MAX_EVENTS} events are kept in memory, so they differ between nodes and are lost on restart.
+ * Thread-safe and non-blocking.
+ */
+public final class ClusterEventLog {
+    static final int MAX_EVENTS = 1_000;
+
+    /** Number of consecutive failed status polls after which a node counts as lost. A busy node may miss one. */
+    static final int MAX_FAILED_POLLS = 3;
+
+    static final int TICKS_IN_CONTACT = 10;
+
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The polling state of another node. */
+    private static final class PeerState {
+        private boolean polling;
+        private boolean lost;
+        private boolean known;
+        private int failedPolls;
+        private int ticksUntilPoll;
+        private long uptimeMillis;
+        private long firstFailureMillis;
+        private long firstFailureRegistryMillis;
+    }
+
+    private final Supplier<NodeStatusReport> self;
+    private final Supplier<? extends Collection<String>> others;
+    private final Predicate<String> inContact;
+    private final PeerStatusSource statuses;
+    private final Clock clock;
+
+    private final List<ClusterEvent> events = new ArrayList<>();
+    private final Map<String, PeerState> peers = new HashMap<>();
+    private Set<String> held = Set.of();
+    private String leaderId = "";
+    private long leaderTerm;
+    private boolean started;
+
+    /**
+     * Creates an empty event log.
+     *
+     * @param others supplies the ids of the other members
+     * @param inContact tests whether Raft has recently received a message from a member
+     */
+    public ClusterEventLog(
+            Supplier<NodeStatusReport> self,
+            Supplier<? extends Collection<String>> others,
+            Predicate<String> inContact,
+            PeerStatusSource statuses,
+            Clock clock) {
+        this.self = self;
+        this.others = others;
+        this.inContact = inContact;
+        this.statuses = statuses;
+        this.clock = clock;
+    }
+
+    /** Polls the cluster and records any changes. Must be called once a second. */
+    public void tick() {
+        NodeStatusReport now = self.get();
+        List<String> members = List.copyOf(others.get());
+        synchronized (this) {
+            if (!started) {
+                started = true;
+                addEvent(Kind.NODE_STARTED, now.nodeId(), 0, "", now);
+            }
+            checkLeader(now);
+            checkSelfPreservation(now);
+            peers.keySet().retainAll(members);
+        }
+        members.forEach(this::poll);
+    }
+
+    /** Returns the recorded events, newest first. */
+    public synchronized List<ClusterEvent> events() {
+        return events.stream()
+                .sorted(Comparator.comparingLong(ClusterEvent::wallMillis).reversed())
+                .toList();
+    }
+
+    /** Returns the current time of the wall clock that timestamps the events. */
+    public long wallMillis() {
+        return clock.wallMillis();
+    }
+
+    private void checkLeader(NodeStatusReport now) {
+        if (now.leaderId().isEmpty()) {
+            if (!leaderId.isEmpty()) {
+                addEvent(Kind.LEADER_LOST, leaderId, leaderTerm, "", now);
+            }
+            leaderId = "";
+        } else if (now.ready() && !(now.leaderId().equals(leaderId) && now.term() == leaderTerm)) {
+            // Recorded only once this node is ready, because its registry time may be stale until then.
+            addEvent(Kind.LEADER_ELECTED, now.leaderId(), now.term(), "", now);
+            leaderId = now.leaderId();
+            leaderTerm = now.term();
+        }
+    }
+
+    /**
+     * Records services that enter or leave self-preservation. Skipped if this node is not ready, because it may be replaying old log
+     * entries, or if the list of services may be truncated.
+     */
+    private void checkSelfPreservation(NodeStatusReport now) {
+        if (!now.ready() || now.heldServices().size() >= NodeStatusReport.MAX_HELD) {
+            return;
+        }
+        Set<String> present = new HashSet<>(now.heldServices());
+        present.stream()
+                .filter(service -> !held.contains(service))
+                .sorted()
+                .forEach(service -> addEvent(Kind.HOLD_BEGAN, "", 0, service, now));
+        held.stream()
+                .filter(service -> !present.contains(service))
+                .sorted()
+                .forEach(service -> addEvent(Kind.HOLD_ENDED, "", 0, service, now));
+        held = present;
+    }
+
+    private void poll(String nodeId) {
+        boolean reachable = inContact.test(nodeId);
+        PeerState peer;
+        synchronized (this) {
+            peer = peers.computeIfAbsent(nodeId, id -> new PeerState());
+            if (peer.polling || (reachable && --peer.ticksUntilPoll > 0)) {
+                return;
+            }
+            peer.ticksUntilPoll = 0;
+            peer.polling = true;
+        }
+        long polledAtMillis = clock.wallMillis();
+        long registryTimeMillis = self.get().state().timeMillis();
+        var unused = statuses.statusOf(nodeId, POLL_TIMEOUT).whenComplete((status, failure) -> {
+            if (failure == null) {
+                onResponse(nodeId, peer, status);
+            } else {
+                onFailure(nodeId, peer, polledAtMillis, registryTimeMillis);
+            }
+        });
+    }
+
+    private synchronized void onResponse(String nodeId, PeerState peer, NodeStatusReport status) {
+        peer.polling = false;
+        boolean restarted = peer.known && status.uptimeMillis() < peer.uptimeMillis;
+        if (restarted) {
+            addEvent(Kind.NODE_STARTED, nodeId, 0, "", self.get());
+        } else if (peer.lost) {
+            addEvent(Kind.NODE_BACK, nodeId, 0, "", self.get());
+        }
+        peer.known = true;
+        peer.lost = false;
+        peer.failedPolls = 0;
+        peer.ticksUntilPoll = TICKS_IN_CONTACT;
+        peer.uptimeMillis = status.uptimeMillis();
+    }
+
+    private synchronized void onFailure(String nodeId, PeerState peer, long polledAtMillis, long registryTimeMillis) {
+        peer.polling = false;
+        peer.failedPolls++;
+        if (peer.failedPolls == 1) {
+            peer.firstFailureMillis = polledAtMillis;
+            peer.firstFailureRegistryMillis = registryTimeMillis;
+        }
+        if (peer.failedPolls == MAX_FAILED_POLLS && peer.known) { // a node that never responded is not reported as lost
+            peer.lost = true;
+            append(new ClusterEvent(
+                    Kind.NODE_LOST, nodeId, 0, "", peer.firstFailureMillis, peer.firstFailureRegistryMillis));
+        }
+    }
+
+    private void addEvent(Kind kind, String nodeId, long term, String service, NodeStatusReport now) {
+        append(new ClusterEvent(
+                kind, nodeId, term, service, clock.wallMillis(), now.state().timeMillis()));
+    }
+
+    private void append(ClusterEvent event) {
+        if (events.size() == MAX_EVENTS) {
+            events.remove(0);
+        }
+        events.add(event);
+    }
+}

@@ -1,0 +1,171 @@
+package io.serviceregistry.node.api.cluster;
+
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.consistency.LocalStateVerifier;
+import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.state.DigestComparison;
+import io.serviceregistry.node.core.state.NodeDigestStatus;
+import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.net.tls.NodeTlsStatus;
+import io.serviceregistry.node.replica.Replica;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
+import io.serviceregistry.node.time.Clock;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Reports this node's status, its readiness and the staleness of its view. Thread-safe. */
+public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
+    private final String version;
+    private final int supportedLevel;
+    private final ConsensusView consensus;
+    private final StorageStatus storage;
+    private final LocalStateVerifier state;
+    private final ViewPublisher views;
+    private final CoalescedReadBarrier barrier;
+    private final StaleReadPolicy staleReads;
+    private final Supplier<NodeTlsStatus> tls;
+    private final AuthServices auth;
+    private final Clock clock;
+    private final long startedAtNanos;
+
+    /** The status of the Raft log storage. Thread-safe and non-blocking. */
+    public interface StorageStatus {
+        /** Returns false once this node's Raft server has closed, for any reason. */
+        boolean isAlive();
+
+        /** Returns true while the log may lack entries that this node has acknowledged. */
+        boolean isRepairing();
+
+        /** Returns the log index of the newest durable snapshot, or 0 if there is none. */
+        long snapshotIndex();
+
+        /** Returns how long the disk has been slow, or empty if it is not slow. */
+        OptionalLong slowMillis();
+    }
+
+    /** Creates the status provider. The node's uptime is measured from this call. */
+    public NodeStatusProvider(
+            String version,
+            int supportedLevel,
+            ConsensusView consensus,
+            StorageStatus storage,
+            Replica replica,
+            StaleReadPolicy staleReads,
+            Supplier<NodeTlsStatus> tls,
+            AuthServices auth,
+            Clock clock) {
+        this.version = version;
+        this.supportedLevel = supportedLevel;
+        this.consensus = consensus;
+        this.storage = storage;
+        this.state = replica.state().verifier();
+        this.views = replica.state().views();
+        this.barrier = replica.barrier();
+        this.staleReads = staleReads;
+        this.tls = tls;
+        this.auth = auth;
+        this.clock = clock;
+        this.startedAtNanos = clock.monotonicNanos();
+    }
+
+    @Override
+    public OptionalLong ageMillis() {
+        OptionalLong confirmed = barrier.ageMillis();
+        return confirmed.isPresent() ? confirmed : OptionalLong.of(UNKNOWN_AGE_MILLIS);
+    }
+
+    /** Re-evaluates whether stale reads are served. Must be called about once a second after the Raft server has started. */
+    public void tick() {
+        if (!hasCaughtUp()) {
+            staleReads.tick();
+        }
+    }
+
+    private boolean hasCaughtUp() {
+        return barrier.ageMillis().isPresent();
+    }
+
+    @Override
+    public boolean servesStaleReads() {
+        return !hasCaughtUp() && storage.isAlive() && !storage.isRepairing() && staleReads.areServed();
+    }
+
+    @Override
+    public boolean mayBeRevoked(Permissions rights) {
+        return !hasCaughtUp() && staleReads.mayBeRevoked(rights);
+    }
+
+    /**
+     * Returns why the node is not ready, if it is not. A node has caught up once a read barrier has succeeded since its start, because its
+     * view then contains every write acknowledged before that barrier.
+     */
+    @Override
+    public Optional<String> notReadyReason() {
+        if (!storage.isAlive()) {
+            return Optional.of("the Raft member has closed");
+        }
+        if (storage.isRepairing()) {
+            return Optional.of("the node is repairing its damaged log from the leader");
+        }
+        return hasCaughtUp()
+                ? Optional.empty()
+                : Optional.of("the node has not caught up with a majority since it started");
+    }
+
+    @Override
+    public Optional<String> divergence() {
+        return state.divergence()
+                .map(found -> ConsistencyCheckStatus.Divergence.of(found).toString());
+    }
+
+    /** Returns the current status of this node. */
+    public NodeStatusReport status() {
+        CatalogView view = views.current();
+        StateImage image = view.image();
+        String leader = consensus.leaderId().orElse("");
+        String reason = divergence().or(this::notReadyReason).orElse(leader.isEmpty() ? "no leader is known" : "");
+        return new NodeStatusReport(
+                consensus.nodeId(),
+                consensus.role(),
+                leader,
+                StateVersion.of(view),
+                version,
+                reason.isEmpty(),
+                reason,
+                consensus.term(),
+                consensus.commitIndex(),
+                image.digest(),
+                image.instances(),
+                image.leases().size(),
+                image.services().size(),
+                image.preserved().keySet().stream()
+                        .limit(NodeStatusReport.MAX_HELD)
+                        .map(Object::toString)
+                        .toList(),
+                TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos() - startedAtNanos),
+                storage.snapshotIndex(),
+                storage.slowMillis().orElse(0),
+                consistencyStatus(image.comparison()),
+                image.featureLevel(),
+                supportedLevel,
+                tls.get(),
+                auth.effectiveAccess(view).enforced(),
+                storage.isRepairing());
+    }
+
+    private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {
+        return new ConsistencyCheckStatus(
+                compared.comparedIndex(),
+                state.verifiedIndex(),
+                compared.nodes().stream()
+                        .filter(standing -> standing.digest() == null)
+                        .map(NodeDigestStatus::nodeId)
+                        .toList(),
+                state.divergence().map(ConsistencyCheckStatus.Divergence::of));
+    }
+}

@@ -1,0 +1,113 @@
+package io.serviceregistry.node.api.cluster;
+
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.net.tls.NodeTlsStatus;
+import io.serviceregistry.node.replication.ConsensusView.Role;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The status of a node, as reported by that node.
+ *
+ * @param leaderId the id of the leader; empty if none is known
+ * @param state the version of the state that {@code stateDigest} and the counts refer to
+ * @param ready true if the node has caught up and a leader is known
+ * @param notReadyReason a human-readable reason; empty if the node is ready
+ * @param stateDigest the digest of all replicated state
+ * @param heldServices the services in self-preservation as {@code namespace/service}, at most {@link #MAX_HELD}
+ * @param snapshotIndex the log index of the newest durable snapshot; 0 if there is none
+ * @param diskSlowMillis how long the disk has been slow; 0 if it is not slow
+ * @param agreement the result of the consistency check against the other nodes
+ * @param featureLevel the feature level of the state
+ * @param supportedFeatureLevel the highest feature level that the node supports
+ * @param closed true if the node enforces access control
+ * @param repairing true while the node restores a damaged log from the leader
+ */
+public record NodeStatusReport(
+        String nodeId,
+        Role role,
+        String leaderId,
+        StateVersion state,
+        String version,
+        boolean ready,
+        String notReadyReason,
+        long term,
+        long commitIndex,
+        long stateDigest,
+        long instances,
+        long leases,
+        long services,
+        List<String> heldServices,
+        long uptimeMillis,
+        long snapshotIndex,
+        long diskSlowMillis,
+        ConsistencyCheckStatus agreement,
+        int featureLevel,
+        int supportedFeatureLevel,
+        NodeTlsStatus tls,
+        boolean closed,
+        boolean repairing) {
+    /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
+    public static final int MAX_HELD = 100;
+
+    /** Returns the status of a node that has not yet bootstrapped or joined a cluster. */
+    public static NodeStatusReport notJoined(
+            String nodeId, String version, String reason, long uptimeMillis, NodeTlsStatus tls) {
+        return new NodeStatusReport(
+                nodeId,
+                Role.NOT_SERVING,
+                "",
+                new StateVersion(0, 0, 0),
+                version,
+                false,
+                reason,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                uptimeMillis,
+                0,
+                0,
+                ConsistencyCheckStatus.NONE,
+                FeatureLevel.FIRST,
+                FeatureLevel.NEWEST,
+                tls,
+                false,
+                false);
+    }
+
+    public NodeStatusReport {
+        heldServices = List.copyOf(heldServices);
+    }
+
+    /** Returns a copy that lists only those services in self-preservation that match the predicate. */
+    public NodeStatusReport filterServices(Predicate<String> visible) {
+        return new NodeStatusReport(
+                nodeId,
+                role,
+                leaderId,
+                state,
+                version,
+                ready,
+                notReadyReason,
+                term,
+                commitIndex,
+                stateDigest,
+                instances,
+                leases,
+                services,
+                heldServices.stream().filter(visible).toList(),
+                uptimeMillis,
+                snapshotIndex,
+                diskSlowMillis,
+                agreement,
+                featureLevel,
+                supportedFeatureLevel,
+                tls,
+                closed,
+                repairing);
+    }
+}

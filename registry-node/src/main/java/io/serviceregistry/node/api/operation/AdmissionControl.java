@@ -1,0 +1,230 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.cluster.NodeReadiness;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.error.NotServingException.Reason;
+import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.request.AccessTicket;
+import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.read.ReadBarrier;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Authenticates, rate-limits and authorizes every API request. Thread-safe and non-blocking.
+ *
+ * <p>{@link #admit} checks that this node can serve, identifies the caller and applies the rate limit. Permissions are checked afterwards,
+ * against a view of the replicated state. A denial by the local state is first confirmed with the leader, so a grant is effective on every
+ * node as soon as it is acknowledged.
+ */
+public final class AdmissionControl {
+    /** Maximum time to wait for the leader to confirm a denial, for requests that need no quorum. */
+    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Maximum number of locally denied requests that wait for confirmation by the leader. Each may retain a command. */
+    static final int MAX_PENDING_DENIALS = 2_000;
+
+    private final NodeReadiness readiness;
+    private final AuthServices auth;
+    private final ViewPublisher views;
+    private final ReadBarrier barrier;
+    private final BiConsumer<ApiCaller, ApiAction> observer;
+    private final Semaphore pendingDenials = new Semaphore(MAX_PENDING_DENIALS);
+    private final LongAdder anonymousCalls = new LongAdder();
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
+
+    /**
+     * @param observer notified of the caller and action of every request, whether or not it is admitted
+     */
+    public AdmissionControl(
+            NodeReadiness readiness,
+            AuthServices auth,
+            ViewPublisher views,
+            ReadBarrier barrier,
+            BiConsumer<ApiCaller, ApiAction> observer) {
+        this.readiness = readiness;
+        this.auth = auth;
+        this.views = views;
+        this.barrier = barrier;
+        this.observer = observer;
+    }
+
+    /** Returns the number of requests from anonymous callers. */
+    public long anonymousCalls() {
+        return anonymousCalls.sum();
+    }
+
+    /** Rejects all further requests that need a ready node, because the node is shutting down. */
+    public void stop() {
+        stopping.complete(null);
+    }
+
+    /** Runs a task when {@link #stop} is called, or immediately if it already was. Used to close long-lived streams. */
+    public void whenStopping(Runnable task) {
+        var unused = stopping.thenRun(task);
+    }
+
+    /**
+     * Admits a request, and returns a ticket with the permissions that it needs.
+     *
+     * @throws NotServingException if the caller must use another node
+     * @throws RateLimitExceededException if the caller exceeds its rate limit
+     */
+    AccessTicket admit(ApiCaller caller, ApiAction action, RequiredPermission... needs) {
+        return admit(caller, action, false, needs);
+    }
+
+    /** Admits a read. A node that is not ready may still admit it if the caller accepts data of unknown age. */
+    AccessTicket admitRead(ApiCaller caller, ApiAction action, ReadParameters read, RequiredPermission... needs) {
+        return admit(caller, action, read.acceptsUnknownAge(), needs);
+    }
+
+    private AccessTicket admit(
+            ApiCaller caller, ApiAction action, boolean acceptsUnknownAge, RequiredPermission... needs) {
+        observer.accept(caller, action);
+        if (action.needsReadyNode()) {
+            requireServing(acceptsUnknownAge);
+        }
+        AccessTicket ticket = new AccessTicket(
+                caller,
+                action,
+                auth.authenticator().authenticate(caller.credentials(), caller.address()),
+                List.of(needs),
+                auth);
+        CatalogView view = views.current();
+        if (!ticket.identity().isOperator()
+                && ticket.findPermissions(view).filter(readiness::mayBeRevoked).isPresent()) {
+            throw new NotServingException(
+                    Reason.NOT_READY,
+                    "the node has not caught up since it started, and its log may change the caller's permissions");
+        }
+        if (ticket.identity().isAnonymous()) {
+            anonymousCalls.increment();
+        }
+        // Unauthenticated callers are limited by address, so they cannot exhaust the limit of a name that they claim.
+        boolean authenticated =
+                !ticket.identity().isAnonymous() && ticket.findPermissions(view).isPresent();
+        auth.rateLimiter()
+                .acquire(action.rateLimit(), authenticated ? ticket.identity().toString() : caller.address());
+        if (action != ApiAction.RENEW || !ticket.isAllowedBy(view)) { // allowed renewals are tracked per lease instead
+            ticket.trackMissing(view, ticket.needs());
+        }
+        return ticket;
+    }
+
+    /** Authorizes a request that needs no quorum. If no quorum confirms a denial, the local state decides, if it has caught up. */
+    CompletableFuture<Permissions> authorizeLocally(AccessTicket ticket) {
+        CatalogView view = views.current();
+        if (ticket.isAllowedBy(view)) {
+            return CompletableFuture.completedFuture(ticket.require(view));
+        }
+        return confirmedView(ticket, ticket.caller().timeoutAtMost(CONFIRM_TIMEOUT))
+                .handle((confirmed, failure) -> {
+                    if (failure != null) {
+                        requireServing(false);
+                    }
+                    return ticket.require(views.current());
+                });
+    }
+
+    /** Authorizes a command before it is proposed, so that unauthorized callers cause no writes to the Raft log. */
+    CompletableFuture<?> authorizeBeforeProposal(AccessTicket ticket) {
+        return ticket.isAllowedBy(views.current())
+                ? CompletableFuture.completedFuture(null)
+                : confirmedView(ticket, ticket.caller().timeout()).thenApply(ticket::require);
+    }
+
+    /**
+     * Authorizes a change that the state machine does not check, such as a membership change. Uses a linearizable view if the caller's
+     * permission could have been revoked.
+     */
+    CompletableFuture<ReadView> authorizeLinearizably(AccessTicket ticket) {
+        CatalogView view = views.current();
+        boolean irrevocable =
+                ticket.identity().isOperator() || (!auth.effectiveAccess(view).enforced() && ticket.isAllowedBy(view));
+        return (irrevocable
+                        ? CompletableFuture.completedFuture(view)
+                        : confirmedView(ticket, ticket.caller().timeout()))
+                .thenApply(found -> ReadView.of(found, ticket));
+    }
+
+    /** Returns the founding id of the cluster, or 0 if this node has applied none. */
+    public long foundingId() {
+        return view().bootstrapId();
+    }
+
+    /** Returns this node's current catalog view, which may be stale. */
+    CatalogView view() {
+        return views.current();
+    }
+
+    /**
+     * Returns a linearizable view. Only a limited number of locally denied requests may wait for one, so that they cannot crowd out
+     * authorized callers.
+     */
+    CompletableFuture<CatalogView> confirmedView(AccessTicket ticket, Duration within) {
+        if (ticket.isAllowedBy(views.current())) {
+            return barrier.await(within);
+        }
+        return pendingDenials.tryAcquire()
+                ? barrier.await(within).whenComplete((view, failure) -> pendingDenials.release())
+                : CompletableFuture.failedFuture(new TooManyWaitingReadsException(MAX_PENDING_DENIALS));
+    }
+
+    /** Starts the audit record of a change. Nothing is logged if auditing is off for this request. */
+    AuditRecorder audit(AccessTicket ticket, Supplier<String> auditText) {
+        boolean enabled = auth.audit().isAlwaysOn()
+                || auth.effectiveAccess(views.current()).enforced()
+                || (ticket.action() == ApiAction.GRANT && ticket.tracksPermissions(views.current()));
+        return new AuditRecorder(enabled ? Optional.of(auth.audit()) : Optional.empty(), ticket.identity(), auditText);
+    }
+
+    private void requireServing(boolean acceptsUnknownAge) {
+        if (stopping.isDone()) {
+            throw stopping();
+        }
+        requireNotDiverged();
+        boolean staleReads = readiness.servesStaleReads();
+        if (staleReads && acceptsUnknownAge) {
+            return;
+        }
+        // Writes are rejected too: their deadline is based on this node's registry time, which is stale until it
+        // catches up.
+        readiness.notReadyReason().ifPresent(reason -> {
+            throw staleReads
+                    ? new NotServingException(
+                            Reason.STALE_READS_ONLY, reason + "; it serves only LOCAL reads without a maximum age")
+                    : new NotServingException(Reason.NOT_READY, reason);
+        });
+    }
+
+    /** Returns the error with which a stopping node rejects requests and closes streams. */
+    public static NotServingException stopping() {
+        return new NotServingException(Reason.STOPPING, "the node is stopping");
+    }
+
+    /**
+     * Fails an admitted request if this node's state has since been found to diverge from that of the majority.
+     *
+     * @throws NotServingException if the state has diverged
+     */
+    public void requireNotDiverged() {
+        readiness.divergence().ifPresent(difference -> {
+            throw new NotServingException(Reason.STATE_DIVERGED, difference);
+        });
+    }
+}

@@ -1,0 +1,128 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
+import io.serviceregistry.node.api.request.AccessTicket;
+import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.RequestIdGenerator;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.replication.IndeterminateOutcomeException;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.write.CommandSubmitter;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Submits the commands of API operations to the Raft log, after admitting them and adding a request id and a deadline. Thread-safe. */
+public final class ApiCommandSubmitter {
+    /**
+     * Added to the request timeout to get a command's deadline in registry time. Covers the lag of this node's view behind the leader,
+     * whose time decides.
+     */
+    static final Duration NOT_AFTER_SLACK = Duration.ofSeconds(5);
+
+    private final CommandSubmitter writes;
+    private final ViewPublisher views;
+    private final RequestIdGenerator requestIds;
+    private final AdmissionControl admission;
+    private final AtomicInteger pending = new AtomicInteger();
+
+    public ApiCommandSubmitter(
+            CommandSubmitter writes, ViewPublisher views, RequestIdGenerator requestIds, AdmissionControl admission) {
+        this.writes = writes;
+        this.views = views;
+        this.requestIds = requestIds;
+        this.admission = admission;
+    }
+
+    /**
+     * Submits a command.
+     *
+     * @param request the caller's validated request id, or null to generate one
+     * @return a future that fails with {@link CommandRejectedException} if the state machine rejects the command
+     * @throws FeatureLevelRequiredException if a member may not support the command
+     */
+    CompletableFuture<CommandResult> submit(
+            ApiCaller caller, ApiAction action, WritePriority lane, @Nullable RequestId request, Command command) {
+        AccessTicket ticket = admission.admit(caller, action, Objects.requireNonNull(command.requiredPermission()));
+        int level = views.current().image().featureLevel();
+        if (command.requiredLevel() > level) {
+            // Checked before the command is logged, because a member that runs an older version would halt on it.
+            throw new FeatureLevelRequiredException(command.requiredLevel(), level);
+        }
+        CompletableFuture<CommandResult> result = admission
+                .authorizeBeforeProposal(ticket)
+                .thenCompose(allowed -> write(
+                        ticket,
+                        lane,
+                        request,
+                        command,
+                        views.current().image().featureLevel() >= FeatureLevel.ACCESS_CONTROL));
+        return admission
+                .audit(ticket, () -> AuditRecorder.describe(command))
+                .track(
+                        failIfRejected(result),
+                        done -> OptionalLong.of(done.position().revision()));
+    }
+
+    int pending() {
+        return pending.get();
+    }
+
+    /** Writes a command. {@code withCaller} is true if the feature level allows the caller's identity in the log entry. */
+    private CompletableFuture<CommandResult> write(
+            AccessTicket ticket, WritePriority lane, @Nullable RequestId request, Command command, boolean withCaller) {
+        Duration timeout = ticket.caller().timeout();
+        long notAfterMillis = views.current().image().timeMillis()
+                + timeout.plus(NOT_AFTER_SLACK).toMillis();
+        RequestId id = request != null ? request : requestIds.next();
+        CompletableFuture<CommandResult> written = writes.submit(
+                lane, new LoggedCommand(id, notAfterMillis, command, withCaller ? ticket.identity() : null), timeout);
+        pending.incrementAndGet();
+        written = written.whenComplete((result, failure) -> {
+            pending.decrementAndGet();
+            if (request == null) {
+                requestIds.complete(id);
+            }
+        });
+        return written.thenCompose(result -> {
+            if (!(result.outcome() instanceof CommandOutcome.Rejected rejected)
+                    || !rejected.reason().isAccessDenied()) {
+                return CompletableFuture.completedFuture(result);
+            }
+            if (rejected.detail() != 0) {
+                throw new IndeterminateOutcomeException(
+                        "the permission was revoked after an earlier attempt of this request");
+            }
+            if (!withCaller) {
+                return write(ticket, lane, request, command, true); // the feature level was raised meanwhile
+            }
+            throw rejected.reason() == RejectionReason.UNAUTHENTICATED
+                    ? AuthorizationException.invalidToken(ticket.identity())
+                    : AuthorizationException.missingPermission(
+                            ticket.identity(), String.valueOf(command.requiredPermission()));
+        });
+    }
+
+    /** Converts a rejection by the state machine into a {@link CommandRejectedException}. */
+    static CompletableFuture<CommandResult> failIfRejected(CompletableFuture<CommandResult> submitted) {
+        return submitted.thenApply(result -> {
+            if (result.outcome() instanceof CommandOutcome.Rejected rejected) {
+                throw new CommandRejectedException(result.position(), rejected.reason(), rejected.detail());
+            }
+            return result;
+        });
+    }
+}

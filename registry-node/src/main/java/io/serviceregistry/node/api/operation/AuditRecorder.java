@@ -1,0 +1,105 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.auth.AuditLog;
+import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.command.ClearOverride;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.DeregisterInstance;
+import io.serviceregistry.node.core.command.RegisterInstance;
+import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.ReportCheck;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.command.SetOverride;
+import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.replication.IndeterminateOutcomeException;
+import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.replication.NotProposedException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the audit log entry of one change as soon as its outcome is known. */
+record AuditRecorder(Optional<AuditLog> log, CallerIdentity caller, Supplier<String> description) {
+    /** Logs the outcome of a change when it completes, and returns a future with the same outcome. */
+    <T> CompletableFuture<T> track(CompletableFuture<T> change, Function<T, OptionalLong> revision) {
+        return log.map(auditLog -> change.whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        auditLog.add(caller, description.get(), "OK", revision.apply(done));
+                    } else {
+                        logFailure(auditLog, failure instanceof CompletionException ? failure.getCause() : failure);
+                    }
+                }))
+                .orElse(change);
+    }
+
+    private void logFailure(AuditLog auditLog, @Nullable Throwable failure) {
+        if (failure instanceof AuthorizationException denied) {
+            auditLog.addDenial(caller, description.get(), denied.reason().name());
+        } else if (failure instanceof NoQuorumException) {
+            auditLog.addDenial(caller, description.get(), "NO_QUORUM");
+        } else if (failure instanceof TooManyWaitingReadsException) {
+            auditLog.addDenial(caller, description.get(), "OVERLOADED");
+        } else if (failure instanceof NotProposedException notProposed) {
+            auditLog.add(caller, description.get(), notProposed.reason().name(), OptionalLong.empty());
+        } else if (failure instanceof CommandRejectedException rejected) {
+            auditLog.add(
+                    caller,
+                    description.get(),
+                    rejected.reason().name(),
+                    OptionalLong.of(rejected.position().revision()));
+        } else {
+            auditLog.add(
+                    caller,
+                    description.get(),
+                    failure instanceof IndeterminateOutcomeException ? "INDETERMINATE" : "FAILED",
+                    OptionalLong.empty());
+        }
+    }
+
+    /** Returns a short description of a command for the audit log. Omits token hashes and metadata, which may contain secrets. */
+    static String describe(Command command) {
+        if (command instanceof RegisterInstance register) {
+            return "register " + register.spec().key();
+        }
+        if (command instanceof UpdateInstance update) {
+            return "update " + update.key() + (update.status() == null ? "" : " to " + update.status());
+        }
+        if (command instanceof ReportCheck report) {
+            return "report check " + report.name() + " of " + report.key() + " as " + report.status();
+        }
+        if (command instanceof DeregisterInstance deregister) {
+            return "deregister " + deregister.key();
+        }
+        if (command instanceof SetOverride set) {
+            return "override " + set.scope() + " as " + set.status()
+                    + (set.reason().isEmpty() ? "" : ": " + set.reason());
+        }
+        if (command instanceof ClearOverride clear) {
+            return "clear the override of " + clear.scope();
+        }
+        if (command instanceof ReleaseHold release) {
+            return "release the hold of " + release.service();
+        }
+        if (command instanceof SetGrant grant) {
+            Long millis = grant.expiresAfterMillis();
+            return "grant " + grant.principal() + ' ' + grant.rules()
+                    + (millis == null ? "" : millis == 0 ? " for ever" : " for " + millis + " ms");
+        }
+        if (command instanceof RevokeGrant revoke) {
+            return "revoke " + revoke.principal();
+        }
+        if (command instanceof SetClosed mode) {
+            return mode.enforced() ? "close the registry" : "open the registry";
+        }
+        return command.getClass().getSimpleName();
+    }
+}

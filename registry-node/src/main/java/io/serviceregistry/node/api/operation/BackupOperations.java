@@ -1,0 +1,56 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.request.AccessTicket;
+import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.time.Clock;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** Authorizes backup requests and provides the state to back up. Thread-safe and non-blocking. */
+public final class BackupOperations {
+    private final String version;
+    private final AuthorizedReader reads;
+    private final AdmissionControl admission;
+    private final Clock clock;
+
+    public BackupOperations(String version, ConsistentViewProvider reads, AdmissionControl admission, Clock clock) {
+        this.version = version;
+        this.reads = new AuthorizedReader(reads, admission);
+        this.admission = admission;
+        this.clock = clock;
+    }
+
+    /**
+     * Returns an immutable view of the state to back up, so that the registry keeps serving during the backup.
+     *
+     * @return a future that fails like any other read
+     * @throws FieldValidationException if the read options contradict each other
+     * @throws NotServingException if the caller must use another node
+     */
+    public CompletableFuture<ReadView> state(ApiCaller caller, ReadParameters read) {
+        read.check("read");
+        AccessTicket ticket = admission.admitRead(
+                caller, ApiAction.BACK_UP, read, RequiredPermission.of(AccessVerb.ADMIN, AccessScope.EVERYTHING));
+        return admission
+                .audit(ticket, () -> "back up")
+                .track(
+                        reads.view(ticket, read),
+                        from -> OptionalLong.of(from.state().revision()));
+    }
+
+    /** Returns the software version of this node. */
+    public String version() {
+        return version;
+    }
+
+    /** Returns the wall-clock time, for display only. */
+    public long wallMillis() {
+        return clock.wallMillis();
+    }
+}

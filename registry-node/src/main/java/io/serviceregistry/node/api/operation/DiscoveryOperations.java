@@ -1,0 +1,235 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.request.AccessTicket;
+import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.SelectorParser;
+import io.serviceregistry.node.api.view.AliasPermissions;
+import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
+import io.serviceregistry.node.api.view.NoSuchInstanceException;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.state.Service;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * API operations that look up services and instances. Thread-safe and non-blocking.
+ *
+ * <p>Every method either throws {@link FieldValidationException}, {@link InvalidPageTokenException} or {@link NotServingException}
+ * immediately, or returns a future that completes as described in {@link ConsistentViewProvider}.
+ */
+public final class DiscoveryOperations {
+    /** Maximum number of services per page. */
+    public static final int MAX_PAGE_SIZE = 1_000;
+
+    static final int DEFAULT_PAGE_SIZE = 100;
+
+    /** Selects instances by their health. */
+    public enum HealthFilter {
+        /** Healthy instances, plus expired ones if their service is in self-preservation. */
+        HEALTHY,
+        /** Instances whose lease has not expired, plus expired ones if their service is in self-preservation. */
+        ALIVE,
+        /** All instances, regardless of status. */
+        ALL;
+
+        boolean includes(InstanceView instance) {
+            return switch (this) {
+                case HEALTHY -> instance.countsAsHealthy();
+                case ALIVE -> instance.preserved() || !instance.instance().expired();
+                case ALL -> true;
+            };
+        }
+    }
+
+    /** The reason why a lookup returned no instances. */
+    public enum EmptyReason {
+        NO_SUCH_SERVICE,
+        ALL_LAPSED,
+        ALL_DRAINING,
+        FILTERED_OUT
+    }
+
+    /**
+     * The view and criteria of a service lookup. The protocol server computes the {@link SelectedInstances}, because it may have cached it for an
+     * earlier response.
+     *
+     * @param service the service, with the default namespace applied
+     */
+    public record ServiceResult(ReadView from, ServiceKey service, InstanceCriteria criteria, InstancePager paging) {}
+
+    /**
+     * The view and criteria of a query for the instances of a namespace.
+     *
+     * @param service restricts the query to one service, if present
+     */
+    public record InstancesResult(
+            ReadView from, String namespace, Optional<ServiceKey> service, InstanceCriteria criteria) {
+        /** Returns the matching instances, sorted by service name and instance id. */
+        public Stream<InstanceView> instances() {
+            CatalogView view = from.view();
+            Stream<InstanceView> all = service.map(only -> view.instancesOf(only).stream())
+                    .orElseGet(() -> from.services(namespace, "", Integer.MAX_VALUE).stream()
+                            .flatMap(each -> view.views(each).stream()));
+            return all.filter(criteria::accepts);
+        }
+    }
+
+    /** An instance, and the view in which it was found. */
+    public record InstanceResult(ReadView from, InstanceView instance) {}
+
+    /** The instance counts of a service. {@code counts} omits statuses that no instance has. */
+    public record ServiceSummary(
+            ServiceKey service,
+            Map<EffectiveStatus, Integer> counts,
+            int total,
+            int healthy,
+            boolean held,
+            long modifiedRevision) {}
+
+    /** A page of services. {@code nextPageToken} is empty on the last page. */
+    public record ServicesResult(ReadView from, List<ServiceSummary> services, String nextPageToken) {}
+
+    private final String clusterId;
+    private final AuthorizedReader reads;
+
+    public DiscoveryOperations(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
+        this.clusterId = clusterId;
+        this.reads = new AuthorizedReader(consistency, admission);
+    }
+
+    /** Looks up the instances of a service. */
+    public CompletableFuture<ServiceResult> discover(ApiCaller caller, DiscoveryQuery query) {
+        ServiceKey key = InstanceValidator.service("", query.service());
+        InstanceCriteria criteria = InstanceCriteria.from(query);
+        InstancePager paging = InstancePager.forQuery(clusterId, key, criteria, query);
+        return view(caller, AccessScope.of(key), query.read()).thenApply(from -> {
+            from.requireKnown(() -> from.view().instancesOf(key).stream().anyMatch(criteria::accepts));
+            return new ServiceResult(from, key, criteria, paging);
+        });
+    }
+
+    /** Looks up the instances of a namespace, or of one of its services. */
+    public CompletableFuture<InstancesResult> instances(ApiCaller caller, InstancesQuery query) {
+        String namespace = InstanceValidator.namespace("namespace", query.namespace());
+        Optional<ServiceKey> service =
+                query.service().map(name -> InstanceValidator.service("", new ServiceKey(namespace, name)));
+        InstanceCriteria criteria =
+                InstanceCriteria.of(query.filter(), SelectorParser.parse("selector", query.selector()));
+        return view(caller, service.map(AccessScope::of).orElse(AccessScope.anyServiceIn(namespace)), query.read())
+                .thenApply(from -> new InstancesResult(from, namespace, service, criteria));
+    }
+
+    /** Returns an instance regardless of its status. Fails with {@link NoSuchInstanceException} if it is not registered. */
+    public CompletableFuture<InstanceResult> instance(ApiCaller caller, InstanceKey instance, ReadParameters read) {
+        InstanceKey key = InstanceValidator.key("key", instance);
+        return view(caller, AccessScope.of(key.service()), read).thenApply(from -> {
+            Optional<InstanceView> found = from.view().find(key);
+            from.requireKnown(found::isPresent);
+            return new InstanceResult(from, found.orElseThrow(() -> new NoSuchInstanceException(key, from)));
+        });
+    }
+
+    /**
+     * Finds an instance for a caller that may register it, ignoring the case of the service name. Rate-limited as a renewal.
+     *
+     * @param aliases the {@link AliasPermissions} that the caller is about to register for the instance, and must be allowed to use
+     */
+    public CompletableFuture<Optional<InstanceView>> findForRegistrant(
+            ApiCaller caller, InstanceKey instance, List<String> aliases, ReadParameters read) {
+        InstanceKey key = InstanceValidator.key("key", instance);
+        RequiredPermission[] needs = Stream.concat(
+                        Stream.of(RequiredPermission.of(AccessVerb.REGISTER, key.service())),
+                        aliases.stream()
+                                .map(alias ->
+                                        AliasPermissions.need(key.service().namespace(), alias)))
+                .distinct()
+                .toArray(RequiredPermission[]::new);
+        AccessTicket ticket = reads.admission().admit(caller, ApiAction.RENEW, needs);
+        return reads.view(ticket, read)
+                .thenApply(from -> from.view()
+                        .find(key)
+                        .or(() -> CaseInsensitiveServiceFinder.of(key.service(), from.view()).stream()
+                                .filter(service ->
+                                        from.permissions().allows(RequiredPermission.of(AccessVerb.REGISTER, service)))
+                                .flatMap(service ->
+                                        from.view().find(new InstanceKey(service, key.instanceId())).stream())
+                                .findFirst()));
+    }
+
+    /**
+     * Returns a page of the services of a namespace, sorted by name.
+     *
+     * @param pageSize 0 for the default
+     * @param pageToken the token from the previous response; empty for the first page
+     */
+    public CompletableFuture<ServicesResult> services(
+            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadParameters read) {
+        String checkedNamespace = InstanceValidator.namespace("namespace", namespace);
+        int size = (int) FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
+        PageTokenCodec tokens = PageTokenCodec.ofServices(clusterId, checkedNamespace);
+        String after = pageToken.isEmpty() ? "" : tokens.decode(pageToken);
+        return view(caller, AccessScope.anyServiceIn(checkedNamespace), read)
+                .thenApply(from -> page(from, checkedNamespace, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
+    }
+
+    /** Finds the lease id of an instance in order to renew it. Needs the register permission, not the discover permission. */
+    CompletableFuture<Optional<Long>> findLease(ApiCaller caller, InstanceKey key, ReadParameters read) {
+        AccessTicket ticket = reads.admission()
+                .admit(caller, ApiAction.RENEW, RequiredPermission.of(AccessVerb.REGISTER, key.service()));
+        return reads.view(ticket, read)
+                .thenApply(from ->
+                        from.view().find(key).map(found -> found.instance().leaseId()));
+    }
+
+    private CompletableFuture<ReadView> view(ApiCaller caller, AccessScope scope, ReadParameters read) {
+        return reads.view(caller, RequiredPermission.of(AccessVerb.DISCOVER, scope), read);
+    }
+
+    private static ServicesResult page(ReadView from, String namespace, int size, String after, PageTokenCodec tokens) {
+        List<Service> found = from.services(namespace, after, size + 1);
+        from.requireKnown(() -> !found.isEmpty());
+        boolean more = found.size() > size;
+        List<Service> onPage = more ? found.subList(0, size) : found;
+        String token = more ? tokens.after(onPage.get(size - 1).key().service()) : "";
+        return new ServicesResult(
+                from,
+                onPage.stream().map(service -> summary(from.view(), service)).toList(),
+                token);
+    }
+
+    private static ServiceSummary summary(CatalogView view, Service service) {
+        Map<EffectiveStatus, Integer> counts = new EnumMap<>(EffectiveStatus.class);
+        int healthy = 0;
+        for (InstanceView instance : view.views(service)) {
+            EffectiveStatus status = instance.status();
+            counts.merge(status, 1, Integer::sum);
+            healthy += status.healthy() ? 1 : 0;
+        }
+        return new ServiceSummary(
+                service.key(),
+                counts,
+                service.instances().size(),
+                healthy,
+                view.isPreserved(service.key()),
+                service.modifiedRevision());
+    }
+}

@@ -1,0 +1,102 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.state.Service;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/** Lists the namespaces that have instances, with pagination. Thread-safe and non-blocking. */
+public final class NamespaceLister {
+    /** Maximum number of namespaces per page. */
+    public static final int MAX_PAGE_SIZE = 1_000;
+
+    static final int DEFAULT_PAGE_SIZE = 100;
+
+    /**
+     * The service and instance counts of a namespace.
+     *
+     * @param impairedServices the number of services with an unhealthy instance
+     * @param heldServices the number of services in self-preservation
+     */
+    public record Summary(
+            String namespace, int services, int impairedServices, int heldServices, int total, int healthy) {}
+
+    /** A page of namespaces, sorted by name. {@code nextPageToken} is empty on the last page. */
+    public record Page(ReadView from, List<Summary> namespaces, String nextPageToken) {}
+
+    private final String clusterId;
+    private final AuthorizedReader reads;
+
+    public NamespaceLister(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
+        this.clusterId = clusterId;
+        this.reads = new AuthorizedReader(consistency, admission);
+    }
+
+    /**
+     * Returns a page of namespaces. Fails like the methods of {@link DiscoveryOperations}.
+     *
+     * @param pageSize 0 for the default
+     * @param pageToken the token from the previous response; empty for the first page
+     */
+    public CompletableFuture<Page> page(ApiCaller caller, long pageSize, String pageToken, ReadParameters read) {
+        int size = (int) FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
+        PageTokenCodec tokens = PageTokenCodec.ofNamespaces(clusterId);
+        String after = pageToken.isEmpty() ? null : tokens.decode(pageToken);
+        return reads.view(caller, RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE), read)
+                .thenApply(from -> page(from, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
+    }
+
+    private static Page page(ReadView from, int size, @Nullable String after, PageTokenCodec tokens) {
+        TreePMap<ServiceKey, Service> all = from.view().image().services();
+        List<Summary> page = new ArrayList<>();
+        String last = after;
+        ServiceKey next = after == null ? (all.isEmpty() ? null : all.firstKey()) : all.higherKey(endOf(after));
+        for (; next != null; next = all.higherKey(endOf(next.namespace()))) {
+            List<Service> visible = from.services(next.namespace(), "", Integer.MAX_VALUE);
+            if (visible.isEmpty()) {
+                continue;
+            }
+            if (page.size() == size) {
+                return new Page(from, page, last == null ? "" : tokens.after(last));
+            }
+            last = next.namespace();
+            page.add(summary(from.view(), last, visible));
+        }
+        from.requireKnown(() -> !page.isEmpty());
+        return new Page(from, page, "");
+    }
+
+    /** Returns a key that sorts after every service of a namespace, because DEL sorts after all characters allowed in names. */
+    private static ServiceKey endOf(String namespace) {
+        return new ServiceKey(namespace, "\u007F");
+    }
+
+    private static Summary summary(CatalogView view, String namespace, List<Service> services) {
+        int impaired = 0;
+        int held = 0;
+        int total = 0;
+        int healthy = 0;
+        for (Service service : services) {
+            int healthyInService = (int) view.views(service).stream()
+                    .filter(instance -> instance.status().healthy())
+                    .count();
+            int all = service.instances().size();
+            impaired += healthyInService < all ? 1 : 0;
+            held += view.isPreserved(service.key()) ? 1 : 0;
+            total += all;
+            healthy += healthyInService;
+        }
+        return new Summary(namespace, services.size(), impaired, held, total, healthy);
+    }
+}

@@ -1,0 +1,151 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.request.RecentChangesQuery;
+import io.serviceregistry.node.core.model.ServiceKey;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.TreeSet;
+
+/**
+ * Encodes and decodes opaque page tokens. A token contains the last name of the previous page and a checksum over the query parameters. It
+ * is valid on every node of the cluster.
+ *
+ * <p>The checksum detects mistakes, not forgery: a forged token could only start a page at another position.
+ *
+ * @param list the query parameters that must not change between pages
+ * @param parameterNames the names of these parameters, for error messages
+ */
+record PageTokenCodec(String list, String parameterNames) {
+    private static final int CHECKSUM_BYTES = 8;
+    private static final int MAX_LENGTH = 1_100; // three 255-byte names and the checksum, in Base64
+
+    /** Returns the token codec for listing the services of a namespace. */
+    static PageTokenCodec ofServices(String clusterId, String namespace) {
+        return new PageTokenCodec(String.join("\n", "services", clusterId, namespace), "namespace");
+    }
+
+    /** Returns the token codec for listing namespaces. */
+    static PageTokenCodec ofNamespaces(String clusterId) {
+        return new PageTokenCodec(String.join("\n", "namespaces", clusterId), "cluster");
+    }
+
+    /** Returns the token codec for a query of recent changes. */
+    static PageTokenCodec ofChanges(String clusterId, long foundingId, RecentChangesQuery query) {
+        String list = String.join(
+                "\n",
+                "changes",
+                clusterIdentity(clusterId, foundingId),
+                query.namespace(),
+                query.service(),
+                query.instanceId(),
+                new TreeSet<>(query.reasons()).toString(),
+                Long.toString(query.sinceMillis()),
+                Long.toString(query.untilMillis()));
+        return new PageTokenCodec(list, "namespace, service, instance id, reasons and times");
+    }
+
+    /** Returns the token codec for listing the status overrides of one namespace, or of all if it is empty. */
+    static PageTokenCodec ofOverrides(String clusterId, String namespace) {
+        return new PageTokenCodec(String.join("\n", "overrides", clusterId, namespace), "namespace");
+    }
+
+    /** Returns the token codec for listing grants. */
+    static PageTokenCodec ofGrants(String clusterId) {
+        return new PageTokenCodec(String.join("\n", "grants", clusterId), "cluster");
+    }
+
+    /** Returns the token codec for the history of a service or of one of its instances. */
+    static PageTokenCodec ofHistory(String clusterId, long foundingId, ServiceKey service, String instanceId) {
+        return new PageTokenCodec(
+                String.join("\n", "history", clusterIdentity(clusterId, foundingId), service.toString(), instanceId),
+                "service and instance id");
+    }
+
+    /** Returns the token codec for the instances that a query selects. */
+    static PageTokenCodec ofInstances(
+            String clusterId, ServiceKey service, InstanceCriteria criteria, String selector) {
+        // The selector comes last because it may contain line breaks, which no other part can.
+        String list = String.join(
+                "\n",
+                "instances",
+                clusterId,
+                service.namespace(),
+                service.service(),
+                criteria.filter().name(),
+                criteria.preferredZone(),
+                Integer.toString(criteria.minInZone()),
+                selector);
+        return new PageTokenCodec(list, "service, filter, selector and preferred zone");
+    }
+
+    /** Identifies the cluster by id and bootstrap id, for tokens whose position is a number that is meaningless in any other cluster. */
+    private static String clusterIdentity(String clusterId, long foundingId) {
+        return foundingId == 0 ? clusterId : clusterId + '\n' + foundingId;
+    }
+
+    /** Returns the token of the page that starts after the given name. */
+    String after(String lastName) {
+        byte[] name = lastName.getBytes(StandardCharsets.UTF_8);
+        byte[] token = Arrays.copyOf(checksum(lastName), CHECKSUM_BYTES + name.length);
+        System.arraycopy(name, 0, token, CHECKSUM_BYTES, name.length);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
+    }
+
+    /** Verifies a token and returns the name after which its page starts. */
+    String decode(String token) {
+        if (token.length() > MAX_LENGTH) {
+            throw invalid();
+        }
+        byte[] bytes;
+        try {
+            bytes = Base64.getUrlDecoder().decode(token);
+        } catch (IllegalArgumentException e) {
+            throw invalid();
+        }
+        if (bytes.length <= CHECKSUM_BYTES) {
+            throw invalid();
+        }
+        String name = new String(bytes, CHECKSUM_BYTES, bytes.length - CHECKSUM_BYTES, StandardCharsets.UTF_8);
+        // Compares the re-encoded token, because Base64 decoding ignores unused trailing bits.
+        if (!after(name).equals(token)) {
+            throw invalid();
+        }
+        return name;
+    }
+
+    /** Parses a number from a decoded token, which may be forged and contain anything. */
+    long number(String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw invalid();
+        }
+    }
+
+    /** Parses a non-negative list index from a decoded token. */
+    int index(String text) {
+        long index = number(text);
+        if (index < 0 || index > Integer.MAX_VALUE) {
+            throw invalid();
+        }
+        return (int) index;
+    }
+
+    private InvalidPageTokenException invalid() {
+        return new InvalidPageTokenException(parameterNames);
+    }
+
+    private byte[] checksum(String lastName) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            String input = list + '\n' + lastName;
+            return Arrays.copyOf(digest.digest(input.getBytes(StandardCharsets.UTF_8)), CHECKSUM_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+}

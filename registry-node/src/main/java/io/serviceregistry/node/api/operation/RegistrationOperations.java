@@ -1,0 +1,217 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.cluster.RenewalSubmitter;
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.request.AccessTicket;
+import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.UnvalidatedInstance;
+import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.DeregisterInstance;
+import io.serviceregistry.node.core.command.RegisterInstance;
+import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.command.ReportCheck;
+import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.replication.WritePriority;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * API operations that register, renew, update and deregister instances, and report check results. Thread-safe and non-blocking.
+ *
+ * <p>Every method either throws {@link FieldValidationException} or {@link NotServingException} before anything is proposed, or returns a
+ * future that completes as described in {@code Writes}. It fails with {@link CommandRejectedException} if the state machine rejects the command.
+ * The request id is null if the caller sent none.
+ */
+public final class RegistrationOperations {
+    /** Maximum number of leases in one renewal request. */
+    public static final int MAX_RENEWALS = 10_000;
+
+    /** The result of a successful registration. */
+    public record Registered(CommandPosition position, long leaseId, long ttlMillis) {}
+
+    /** The result of a successful instance update. */
+    public record Updated(CommandPosition position, long modifiedRevision) {}
+
+    /** The result of a renewal request. Every lease that is not listed was renewed. {@code denied} is in ascending order. */
+    public record Renewed(CommandPosition position, CommandOutcome.Renewed exceptions, List<Long> denied) {}
+
+    private final ApiCommandSubmitter submissions;
+    private final RenewalAuthorizer renewals;
+    private final AdmissionControl admission;
+
+    public RegistrationOperations(
+            ApiCommandSubmitter submissions, RenewalSubmitter renewals, AdmissionControl admission) {
+        this.submissions = submissions;
+        this.renewals = new RenewalAuthorizer(renewals, admission);
+        this.admission = admission;
+    }
+
+    /**
+     * Registers an instance.
+     *
+     * @param previousLeaseId the caller's previous lease if the condition is {@link Condition#PREVIOUS_LEASE}, otherwise 0
+     */
+    public CompletableFuture<Registered> register(
+            ApiCaller caller,
+            @Nullable RequestId request,
+            UnvalidatedInstance draft,
+            Condition condition,
+            long previousLeaseId) {
+        RequestId checked = checked(request);
+        InstanceSpec spec = InstanceValidator.spec("instance", draft);
+        if (condition == Condition.PREVIOUS_LEASE) {
+            FieldValidator.number("previous_lease_id", previousLeaseId, 1, Long.MAX_VALUE);
+        }
+        return submissions
+                .submit(
+                        caller,
+                        ApiAction.REGISTER,
+                        WritePriority.REGISTRATION,
+                        checked,
+                        new RegisterInstance(spec, condition, previousLeaseId))
+                .thenApply(result -> new Registered(result.position(), leaseId(result), spec.ttlMillis()));
+    }
+
+    /** Registers an instance only if its current revision is {@code seenRevision}, where 0 means that it must not exist. */
+    public CompletableFuture<CommandPosition> replace(ApiCaller caller, UnvalidatedInstance draft, long seenRevision) {
+        RegisterInstance command = new RegisterInstance(
+                InstanceValidator.spec("instance", draft),
+                seenRevision == 0 ? Condition.IF_ABSENT : Condition.NONE,
+                0,
+                seenRevision);
+        return submissions
+                .submit(caller, ApiAction.REGISTER, WritePriority.REGISTRATION, null, command)
+                .thenApply(CommandResult::position);
+    }
+
+    /** Renews 1..{@link #MAX_RENEWALS} distinct leases. The array is neither modified nor retained. */
+    public CompletableFuture<Renewed> renew(ApiCaller caller, long[] leaseIds) {
+        long[] sorted = sortedDistinct(leaseIds);
+        AccessTicket ticket = admission.admit(
+                caller, ApiAction.RENEW, RequiredPermission.of(AccessVerb.REGISTER, AccessScope.ANY_SERVICE));
+        return renewals.renew(ticket, sorted);
+    }
+
+    /** Updates a registered instance. */
+    public CompletableFuture<Updated> update(ApiCaller caller, @Nullable RequestId request, UnvalidatedUpdate update) {
+        RequestId checked = checked(request);
+        UpdateInstance command = InstanceValidator.update(update);
+        return submissions
+                .submit(caller, ApiAction.REGISTER, lane(command.status()), checked, command)
+                .thenApply(RegistrationOperations::updated);
+    }
+
+    /** Updates the result of one health check of an instance. */
+    public CompletableFuture<Updated> reportCheck(ApiCaller caller, @Nullable RequestId request, ReportCheck report) {
+        RequestId checked = checked(request);
+        return submissions
+                .submit(
+                        caller,
+                        ApiAction.REGISTER,
+                        WritePriority.REGISTRATION,
+                        checked,
+                        InstanceValidator.report(report))
+                .thenApply(RegistrationOperations::updated);
+    }
+
+    /** Removes an instance. Unless {@code leaseId} is 0, the instance must have that lease. */
+    public CompletableFuture<CommandPosition> deregister(
+            ApiCaller caller, @Nullable RequestId request, InstanceKey key, long leaseId) {
+        RequestId checked = checked(request);
+        DeregisterInstance command = new DeregisterInstance(
+                InstanceValidator.key("key", key), InstanceValidator.leaseId("lease_id", leaseId));
+        return submissions
+                .submit(caller, ApiAction.REGISTER, WritePriority.LEAVE, checked, command)
+                .thenApply(CommandResult::position);
+    }
+
+    /**
+     * Authorizes and audits a write that another system executes. Nothing enters the log.
+     *
+     * @param auditText the text of the audit line
+     * @param write called only if the caller has all the permissions
+     */
+    public <T> CompletableFuture<T> forward(
+            ApiCaller caller, String auditText, Supplier<CompletableFuture<T>> write, RequiredPermission... needs) {
+        AccessTicket ticket = admission.admit(caller, ApiAction.REGISTER, needs);
+        return admission
+                .audit(ticket, () -> auditText)
+                .track(
+                        admission.authorizeLinearizably(ticket).thenCompose(allowed -> write.get()),
+                        done -> OptionalLong.empty());
+    }
+
+    /** Returns the number of writes of this node's callers that wait for the log, without renewals. */
+    public int pendingWrites() {
+        return submissions.pending();
+    }
+
+    /** Returns the write queue for a status change. Taking an instance out of service has priority over registrations. */
+    private static WritePriority lane(@Nullable DeclaredStatus status) {
+        return status == DeclaredStatus.DRAINING
+                        || status == DeclaredStatus.OUT_OF_SERVICE
+                        || status == DeclaredStatus.DOWN
+                ? WritePriority.LEAVE
+                : WritePriority.REGISTRATION;
+    }
+
+    private static @Nullable RequestId checked(@Nullable RequestId request) {
+        return request == null ? null : InstanceValidator.request("request_id", request);
+    }
+
+    private static long[] sortedDistinct(long[] leaseIds) {
+        if (leaseIds.length < 1 || leaseIds.length > MAX_RENEWALS) {
+            throw FieldValidationException.describing("lease_ids", leaseIds.length + " of them", "1.." + MAX_RENEWALS);
+        }
+        for (int i = 0; i < leaseIds.length; i++) {
+            if (leaseIds[i] < 1) { // builds the field name only on failure
+                FieldValidator.number("lease_ids[" + i + ']', leaseIds[i], 1, Long.MAX_VALUE);
+            }
+        }
+        long[] sorted = leaseIds.clone();
+        Arrays.sort(sorted);
+        for (int i = 1; i < sorted.length; i++) {
+            if (sorted[i] == sorted[i - 1]) {
+                throw new FieldValidationException("lease_ids", Long.toString(sorted[i]), "each lease once");
+            }
+        }
+        return sorted;
+    }
+
+    private static Updated updated(CommandResult result) {
+        if (result.outcome() instanceof CommandOutcome.Updated updated) {
+            return new Updated(result.position(), updated.modifiedRevision());
+        }
+        throw unexpected(result);
+    }
+
+    private static long leaseId(CommandResult result) {
+        if (result.outcome() instanceof CommandOutcome.Registered registered) {
+            return registered.leaseId();
+        }
+        throw unexpected(result);
+    }
+
+    static IllegalStateException unexpected(CommandResult result) {
+        return new IllegalStateException("outcome: " + result.outcome() + " (expected: that of the command submitted)");
+    }
+}

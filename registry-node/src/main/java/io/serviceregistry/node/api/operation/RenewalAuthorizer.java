@@ -1,0 +1,114 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.cluster.RenewalSubmitter;
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.operation.RegistrationOperations.Renewed;
+import io.serviceregistry.node.api.request.AccessTicket;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.Lease;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Authorizes and submits lease renewals. Each lease is authorized separately, so losing the permission for one service does not affect the
+ * caller's other leases.
+ *
+ * <p>Renewals of all callers enter the log as one command, so they are authorized against this node's view, and the command carries the
+ * revision of the permissions used. If that view denies a lease, or permissions have changed when the command is applied, the renewals are
+ * authorized again against a linearizable view. A revocation thus takes effect immediately, and a normal renewal needs no read barrier.
+ */
+record RenewalAuthorizer(RenewalSubmitter renewals, AdmissionControl admission) {
+    /** Maximum wait for a linearizable view. After this time, the lease holder should try another node. */
+    private static final Duration AUTHORIZE_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final RequiredPermission REGISTER_ANY =
+            RequiredPermission.of(AccessVerb.REGISTER, AccessScope.EVERYTHING);
+
+    /** Renews leases, given in ascending order. Fails with {@link AuthorizationException} if the caller may renew none of them. */
+    CompletableFuture<Renewed> renew(AccessTicket ticket, long[] leaseIds) {
+        CatalogView view = admission.view();
+        if (!allowsAll(view, ticket, leaseIds)) {
+            return reauthorize(ticket, leaseIds);
+        }
+        boolean usesPermissions =
+                view.image().featureLevel() >= FeatureLevel.ACCESS_CONTROL && ticket.tracksPermissions(view);
+        return renewals.renew(leaseIds, usesPermissions ? view.image().access().revision() + 1 : RenewLeases.ANY_POLICY)
+                .thenCompose(
+                        result -> result.outcome().equals(CommandOutcome.rejected(RejectionReason.PERMISSION_CHANGED))
+                                ? reauthorize(ticket, leaseIds)
+                                : toRenewed(result, List.of()));
+    }
+
+    private static boolean allowsAll(CatalogView view, AccessTicket ticket, long[] leaseIds) {
+        if (!ticket.isAllowedBy(view)) {
+            return false;
+        }
+        ReadView from = ReadView.of(view, ticket);
+        boolean allLeasesKnown =
+                leaseIds[leaseIds.length - 1] < view.image().scalars().nextLeaseId();
+        return (allLeasesKnown || from.permissions().allows(REGISTER_ANY))
+                && denied(from, ticket, leaseIds).isEmpty();
+    }
+
+    private CompletableFuture<Renewed> reauthorize(AccessTicket ticket, long[] leaseIds) {
+        return admission.confirmedView(ticket, AUTHORIZE_TIMEOUT).thenCompose(view -> {
+            List<Long> denied = denied(ReadView.of(view, ticket), ticket, leaseIds);
+            if (denied.size() == leaseIds.length) {
+                // The error omits the service name, because lease ids can be guessed.
+                throw AuthorizationException.missingPermission(
+                        ticket.identity(), AccessVerb.REGISTER + " on the service of lease " + leaseIds[0]);
+            }
+            long[] allowed = Arrays.stream(leaseIds)
+                    .filter(leaseId -> Collections.binarySearch(denied, leaseId) < 0)
+                    .toArray();
+            return renewals.renew(allowed, RenewLeases.ANY_POLICY).thenCompose(result -> toRenewed(result, denied));
+        });
+    }
+
+    /** Returns the leases that the caller may not renew. Unknown leases are not included: the state machine reports their outcome. */
+    private static List<Long> denied(ReadView from, AccessTicket ticket, long[] leaseIds) {
+        if ((ticket.tracksPermissions(from.view()) ? from.permissions().withoutAnonymous() : from.permissions())
+                .allows(REGISTER_ANY)) {
+            return List.of();
+        }
+        Map<RequiredPermission, Boolean> allowedByNeed = new HashMap<>();
+        List<Long> denied = new ArrayList<>();
+        for (long leaseId : leaseIds) {
+            Lease lease = from.view().image().leases().get(leaseId);
+            if (lease != null
+                    && !allowedByNeed.computeIfAbsent(
+                            RequiredPermission.of(
+                                    AccessVerb.REGISTER, lease.key().service()),
+                            from.permissions()::allows)) {
+                denied.add(leaseId);
+            }
+        }
+        ticket.trackMissing(from.view(), allowedByNeed.keySet());
+        return denied;
+    }
+
+    private static CompletableFuture<Renewed> toRenewed(CommandResult result, List<Long> denied) {
+        return ApiCommandSubmitter.failIfRejected(CompletableFuture.completedFuture(result))
+                .thenApply(accepted -> {
+                    if (accepted.outcome() instanceof CommandOutcome.Renewed renewed) {
+                        return new Renewed(accepted.position(), renewed, denied);
+                    }
+                    throw RegistrationOperations.unexpected(accepted);
+                });
+    }
+}

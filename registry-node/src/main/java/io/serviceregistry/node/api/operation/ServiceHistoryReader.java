@@ -1,0 +1,79 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.HistoryRecord;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.state.StateImage;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Lists the replicated history of changes to a service's instances and their authors, with pagination. Thread-safe and non-blocking. */
+public final class ServiceHistoryReader {
+    static final int MAX_PAGE_SIZE = 1_000;
+    static final int DEFAULT_PAGE_SIZE = 100;
+
+    /** A page of history entries, newest first. {@code nextPageToken} is empty on the last page. */
+    public record Page(ReadView from, List<HistoryRecord> entries, String nextPageToken) {}
+
+    private final String clusterId;
+    private final AuthorizedReader reads;
+
+    public ServiceHistoryReader(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
+        this.clusterId = clusterId;
+        this.reads = new AuthorizedReader(consistency, admission);
+    }
+
+    /**
+     * Returns a page of the history of a service. Fails like the methods of {@link DiscoveryOperations}.
+     *
+     * @param instanceId empty for all instances
+     * @param pageSize 0 for the default
+     */
+    public CompletableFuture<Page> page(
+            ApiCaller caller,
+            ServiceKey service,
+            String instanceId,
+            long pageSize,
+            String pageToken,
+            ReadParameters read) {
+        ServiceKey key = InstanceValidator.service("", service);
+        if (!instanceId.isEmpty()) {
+            FieldValidator.visible("instance_id", instanceId, InstanceValidator.MAX_NAME_BYTES);
+        }
+        int size = FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE) == 0
+                ? DEFAULT_PAGE_SIZE
+                : (int) pageSize;
+        PageTokenCodec tokens =
+                PageTokenCodec.ofHistory(clusterId, reads.admission().foundingId(), key, instanceId);
+        long before = pageToken.isEmpty() ? Long.MAX_VALUE : tokens.number(tokens.decode(pageToken));
+        return reads.view(caller, RequiredPermission.of(AccessVerb.OPERATE, key), read)
+                .thenApply(from -> {
+                    StateImage image = from.view().image();
+                    if (image.featureLevel() < FeatureLevel.ACCESS_CONTROL) {
+                        throw new FeatureLevelRequiredException(FeatureLevel.ACCESS_CONTROL, image.featureLevel());
+                    }
+                    List<HistoryRecord> found = image.history().headMap(before, false).descendingMap().values().stream()
+                            .filter(entry -> entry.key().service().equals(key)
+                                    && (instanceId.isEmpty()
+                                            || entry.key().instanceId().equals(instanceId)))
+                            .limit(size + 1L)
+                            .toList();
+                    from.requireKnown(() -> !found.isEmpty());
+                    return found.size() > size
+                            ? new Page(
+                                    from,
+                                    found.subList(0, size),
+                                    tokens.after(
+                                            Long.toString(found.get(size - 1).number())))
+                            : new Page(from, found, "");
+                });
+    }
+}

@@ -1,0 +1,130 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.auth.RateLimitExceededException;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.core.model.ZoneKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/** Lists the status overrides of instances, services and zones, with pagination. Thread-safe and non-blocking. */
+public final class StatusOverrideLister {
+    /** Maximum number of status overrides per page. */
+    public static final int MAX_PAGE_SIZE = 1_000;
+
+    static final int DEFAULT_PAGE_SIZE = 100;
+
+    /** Maximum time by which counting the affected instances may delay the response to setting a status override. */
+    private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
+
+    /** Separates the names in a page token. No valid name contains this character. */
+    private static final String SEPARATOR = "\n";
+
+    /** A page of status overrides, narrowest scope first. {@code nextPageToken} is empty on the last page. */
+    public record Page(ReadView from, List<StatusOverride> overrides, String nextPageToken) {}
+
+    private final String clusterId;
+    private final AuthorizedReader reads;
+
+    public StatusOverrideLister(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
+        this.clusterId = clusterId;
+        this.reads = new AuthorizedReader(consistency, admission);
+    }
+
+    /**
+     * Returns a page of status overrides. Fails like the methods of {@link DiscoveryOperations}.
+     *
+     * @param namespace the namespace to list; empty for all
+     * @param pageSize 0 for the default
+     * @param pageToken the token from the previous response; empty for the first page
+     */
+    public CompletableFuture<Page> page(
+            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadParameters read) {
+        String only = FieldValidator.optionalName("namespace", namespace, InstanceValidator.MAX_NAME_BYTES);
+        int size = (int) FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
+        PageTokenCodec tokens = PageTokenCodec.ofOverrides(clusterId, only);
+        OverrideScope after = pageToken.isEmpty() ? null : scope(tokens.decode(pageToken));
+        RequiredPermission need = RequiredPermission.of(
+                AccessVerb.OPERATE, only.isEmpty() ? AccessScope.ANY_SERVICE : AccessScope.anyServiceIn(only));
+        return reads.view(caller, need, read)
+                .thenApply(from -> page(from, only, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
+    }
+
+    /**
+     * Returns the number of instances in the scope of a status override that was just set at {@code revision}, or empty if this node does
+     * not reach that revision in time or rejects the read.
+     */
+    public CompletableFuture<OptionalInt> countInstances(ApiCaller caller, OverrideScope scope, long revision) {
+        OverrideScope checked = InstanceValidator.scope(scope);
+        ApiCaller shortTimeout =
+                new ApiCaller(caller.address(), caller.timeoutAtMost(COUNT_TIMEOUT), caller.credentials());
+        try {
+            return reads.view(
+                            shortTimeout,
+                            RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(checked)),
+                            new ReadParameters(Level.AT_LEAST, revision, 0))
+                    .handle((from, failure) -> failure == null
+                            ? OptionalInt.of(from.view().countInstances(checked))
+                            : OptionalInt.empty());
+        } catch (NotServingException | RateLimitExceededException e) {
+            return CompletableFuture.completedFuture(OptionalInt.empty()); // the status override is set regardless
+        }
+    }
+
+    private static Page page(
+            ReadView from, String only, int size, @Nullable OverrideScope after, PageTokenCodec tokens) {
+        TreePMap<OverrideScope, StatusOverride> all = from.view().image().overrides();
+        List<StatusOverride> page = new ArrayList<>();
+        OverrideScope last = after;
+        OverrideScope next = after == null ? (all.isEmpty() ? null : all.firstKey()) : all.higherKey(after);
+        for (; next != null; next = all.higherKey(next)) {
+            if ((only.isEmpty() || next.namespace().equals(only))
+                    && from.permissions().allows(RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(next)))) {
+                if (page.size() == size) {
+                    return new Page(from, page, last == null ? "" : tokens.after(text(last)));
+                }
+                page.add(all.get(next));
+                last = next;
+            }
+        }
+        from.requireKnown(() -> !page.isEmpty());
+        return new Page(from, page, "");
+    }
+
+    private static String text(OverrideScope scope) {
+        return scope.map(
+                key -> String.join(
+                        SEPARATOR, key.service().namespace(), key.service().service(), key.instanceId(), ""),
+                key -> String.join(SEPARATOR, key.namespace(), key.service()),
+                key -> String.join(SEPARATOR, key.namespace(), key.zone(), ""));
+    }
+
+    /** Parses the scope of a status override from a page token whose checksum has been verified. */
+    private static OverrideScope scope(String text) {
+        String[] names = text.split(SEPARATOR, -1);
+        return switch (names.length) {
+            case 4 -> OverrideScope.of(InstanceKey.of(names[0], names[1], names[2]));
+            case 2 -> OverrideScope.of(new ServiceKey(names[0], names[1]));
+            case 3 -> OverrideScope.of(new ZoneKey(names[0], names[1]));
+            default -> throw new InvalidPageTokenException("namespace");
+        };
+    }
+}

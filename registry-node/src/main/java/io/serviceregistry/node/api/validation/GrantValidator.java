@@ -1,0 +1,98 @@
+package io.serviceregistry.node.api.validation;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.auth.TokenFormat;
+import io.serviceregistry.node.core.access.AccessRule;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.command.SetGrant;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Validates the fields of a permission grant. Each method returns the normalized value or throws {@link FieldValidationException}. */
+public final class GrantValidator {
+    static final int MAX_RULES = 64;
+    static final int MAX_NOTE_BYTES = 255;
+    static final long MAX_MILLIS = Duration.ofDays(3_653).toMillis();
+
+    /** Matches the subject of a grant. A wildcard must follow a separator, so that a grant for {@code ci/*} cannot match {@code cinema}. */
+    private static final Pattern SUBJECT = Pattern.compile(
+            "anonymous|token:[A-Za-z0-9._-]{1,64}|(spiffe://[A-Za-z0-9._/-]*|jwt:[^\\p{C}*]*)((?<=[/:])\\*|(?<![/:]))");
+
+    private static final Pattern NAMES = Pattern.compile("[A-Za-z0-9._-]{1,255}|[A-Za-z0-9._-]{0,254}\\*");
+
+    private GrantValidator() {}
+
+    public static SetGrant grant(SetGrant requested) {
+        String who = who(requested.principal());
+        FieldValidator.count("rules", requested.rules().size(), MAX_RULES);
+        List<AccessRule> rules = new ArrayList<>();
+        requested.rules().forEach(rule -> rules.add(rule("rules[" + rules.size() + ']', rule)));
+        if (requested.note() != null) {
+            FieldValidator.text("note", withoutSecret("note", requested.note()), MAX_NOTE_BYTES);
+        }
+        if (requested.expiresAfterMillis() != null) {
+            FieldValidator.number("expires_after_millis", requested.expiresAfterMillis(), 0, MAX_MILLIS);
+        }
+        return new SetGrant(
+                who, rules, requested.note(), requested.expiresAfterMillis(), hash(who, requested.tokenHash()));
+    }
+
+    public static String who(String who) {
+        if (!SUBJECT.matcher(FieldValidator.text("who", withoutSecret("who", who), CallerIdentity.MAX_NAME_BYTES))
+                .matches()) {
+            throw new FieldValidationException(
+                    "who",
+                    who,
+                    "anonymous, token:NAME, spiffe://DOMAIN/PATH or jwt:NAME, beginning in small letters; the last two may end in /* or :*");
+        }
+        return who;
+    }
+
+    private static AccessRule rule(String path, AccessRule requested) {
+        AccessRule rule = new AccessRule(
+                requested.verbs(),
+                requested.namespace().isEmpty()
+                        ? InstanceValidator.DEFAULT_NAMESPACE
+                        : names(path + ".namespace", requested.namespace()),
+                names(path + ".service", requested.service()));
+        if (rule.verbs().isEmpty()) {
+            throw FieldValidationException.describing(path + ".verbs", "none", "at least one");
+        }
+        if (rule.verbs().contains(AccessVerb.ADMIN)
+                && !(rule.namespace().equals(AccessRule.ALL) && rule.service().equals(AccessRule.ALL))) {
+            throw new FieldValidationException(path + ".verbs", "ADMIN", "ADMIN with namespace * and service * alone");
+        }
+        return rule;
+    }
+
+    private static String names(String field, String pattern) {
+        if (!NAMES.matcher(pattern).matches()) {
+            throw new FieldValidationException(
+                    field, pattern, "1..255 bytes of [A-Za-z0-9._-], of which the last may be *");
+        }
+        return pattern;
+    }
+
+    /** Validates a token hash. The error omits the value, which may be the token itself. */
+    private static String hash(String who, String text) {
+        if (text.isEmpty()) {
+            return text;
+        }
+        return TokenFormat.parseHash(text)
+                .filter(hash -> who.startsWith(CallerIdentity.TOKEN_PREFIX))
+                .orElseThrow(() -> FieldValidationException.describing(
+                        "token_hash",
+                        text.length() + " characters",
+                        "for token:NAME, its SHA-256 as 64 hexadecimal digits; else absent"));
+    }
+
+    private static String withoutSecret(String field, String text) {
+        if (TokenFormat.mayContainSecret(text)) {
+            throw FieldValidationException.describing(field, "a whole token", "no secret; a token is named token:NAME");
+        }
+        return text;
+    }
+}

@@ -1,0 +1,216 @@
+package io.serviceregistry.node.api.validation;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.core.command.ReportCheck;
+import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.model.ZoneKey;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Validates the instance data in requests. Each method returns a valid value with defaults applied, or throws {@link FieldValidationException}
+ * with the field's path in the public schema.
+ */
+public final class InstanceValidator {
+    public static final int MAX_NAME_BYTES = 255;
+    public static final int MAX_SHORT_NAME_BYTES = 64;
+    static final int MAX_ENDPOINTS = 16;
+    static final int MAX_METADATA = 64;
+    static final int MAX_METADATA_KEY_BYTES = 128;
+    static final int MAX_METADATA_BYTES = 8_192;
+    static final int MAX_TAGS = 64;
+    static final int MAX_TAG_BYTES = 128;
+    static final int MAX_CHECKS = 16;
+    static final int MAX_OUTPUT_BYTES = 1_024;
+    static final int MAX_WEIGHT = 1_000_000;
+    static final String DEFAULT_NAMESPACE = "default";
+
+    private InstanceValidator() {}
+
+    public static String namespace(String field, String namespace) {
+        return namespace.isEmpty() ? DEFAULT_NAMESPACE : FieldValidator.name(field, namespace, MAX_NAME_BYTES);
+    }
+
+    /** Validates a namespace and service name. {@code prefix} starts their field paths, and is empty or ends with a dot. */
+    public static ServiceKey service(String prefix, ServiceKey service) {
+        return new ServiceKey(
+                namespace(prefix + "namespace", service.namespace()),
+                FieldValidator.name(prefix + "service", service.service(), MAX_NAME_BYTES));
+    }
+
+    public static InstanceKey key(String path, InstanceKey key) {
+        return new InstanceKey(
+                service(path + ".", key.service()),
+                FieldValidator.visible(path + ".instance_id", key.instanceId(), MAX_NAME_BYTES));
+    }
+
+    /** Validates the instance, service or zone that a status override applies to. */
+    public static OverrideScope scope(OverrideScope scope) {
+        return scope.map(
+                key -> OverrideScope.of(key("key", key)),
+                key -> OverrideScope.of(service("service.", key)),
+                key -> OverrideScope.of(new ZoneKey(
+                        namespace("zone.namespace", key.namespace()),
+                        FieldValidator.name("zone.zone", key.zone(), MAX_SHORT_NAME_BYTES))));
+    }
+
+    public static RequestId request(String path, RequestId request) {
+        FieldValidator.visible(path + ".client_id", request.clientId(), MAX_SHORT_NAME_BYTES);
+        FieldValidator.number(path + ".sequence", request.sequence(), 1, Long.MAX_VALUE);
+        FieldValidator.number(path + ".lowest_unanswered", request.lowestPending(), 0, request.sequence());
+        FieldValidator.number(path + ".issued_at_millis", request.issuedAtMillis(), 0, Long.MAX_VALUE);
+        return request;
+    }
+
+    public static InstanceSpec spec(String path, UnvalidatedInstance draft) {
+        InstanceSpec spec = new InstanceSpec(
+                key(path + ".key", draft.key()),
+                endpoints(path + ".endpoints", draft.endpoints()),
+                metadata(path + ".metadata", draft.metadata()),
+                tags(path + ".tags", draft.tags()),
+                FieldValidator.optionalName(path + ".zone", draft.zone(), MAX_SHORT_NAME_BYTES),
+                draft.weight() == 0 ? InstanceSpec.DEFAULT_WEIGHT : weight(path + ".weight", draft.weight()),
+                draft.status() == null ? DeclaredStatus.UP : draft.status(),
+                checks(path + ".checks", draft.checks()),
+                draft.lease().checkedTtlMillis(path + ".lease"),
+                draft.lease().checkedRemoveAfterMillis(path + ".lease"),
+                origin(path + ".origin", draft.origin()));
+        ProbeValidator.requireTargets(path + ".checks", draft.checks(), spec.endpoints());
+        return spec;
+    }
+
+    public static UpdateInstance update(UnvalidatedUpdate update) {
+        if (update.status() == null
+                && update.metadata() == null
+                && update.checks() == null
+                && update.weight() == null
+                && update.origin() == null) {
+            throw FieldValidationException.describing(
+                    "status", "absent", "at least one of status, metadata, checks and weight");
+        }
+        return new UpdateInstance(
+                key("key", update.key()),
+                leaseId("lease_id", update.leaseId()),
+                FieldValidator.number("expected_revision", update.expectedRevision(), 0, Long.MAX_VALUE),
+                update.status(),
+                update.metadata() == null ? null : metadata("metadata.entries", update.metadata()),
+                update.checks() == null ? null : checks("checks.checks", update.checks()),
+                update.weight() == null ? UpdateInstance.KEEP_WEIGHT : weight("weight", update.weight()),
+                update.origin() == null ? null : origin("origin", update.origin()));
+    }
+
+    public static ReportCheck report(ReportCheck report) {
+        return new ReportCheck(
+                key("key", report.key()),
+                leaseId("lease_id", report.leaseId()),
+                FieldValidator.name("name", report.name(), MAX_SHORT_NAME_BYTES),
+                report.status(),
+                FieldValidator.text("output", report.output(), MAX_OUTPUT_BYTES),
+                report.probe() == null ? null : ProbeValidator.probe("probe", report.probe()));
+    }
+
+    /** Validates an optional lease id, where 0 means absent. */
+    public static long leaseId(String field, long leaseId) {
+        return FieldValidator.number(field, leaseId, 0, Long.MAX_VALUE);
+    }
+
+    private static int weight(String field, long weight) {
+        return (int) FieldValidator.number(field, weight, 1, MAX_WEIGHT);
+    }
+
+    private static List<Endpoint> endpoints(String path, List<Endpoint> endpoints) {
+        FieldValidator.count(path, endpoints.size(), MAX_ENDPOINTS);
+        Set<String> names = new HashSet<>();
+        for (int i = 0; i < endpoints.size(); i++) {
+            Endpoint endpoint = endpoints.get(i);
+            String field = path + '[' + i + "].name";
+            FieldValidator.optionalName(field, endpoint.name(), MAX_SHORT_NAME_BYTES);
+            if (!endpoint.name().isEmpty() && !names.add(endpoint.name())) {
+                throw new FieldValidationException(field, endpoint.name(), "unique within the instance, unless empty");
+            }
+            ParsedEndpoint.check(path + '[' + i + "].uri", endpoint.uri());
+        }
+        return endpoints;
+    }
+
+    private static SortedMap<String, String> metadata(String path, Map<String, String> metadata) {
+        FieldValidator.count(path, metadata.size(), MAX_METADATA);
+        long bytes = 0;
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            FieldValidator.visible(path + ".key", entry.getKey(), MAX_METADATA_KEY_BYTES);
+            String value = FieldValidator.wellFormed(path + ".value", entry.getValue());
+            bytes += entry.getKey().length() + FieldValidator.bytes(value);
+            if (bytes > MAX_METADATA_BYTES) {
+                throw new FieldValidationException(
+                        path + ".value", value, "keys and values of at most 8192 bytes in all");
+            }
+        }
+        return new TreeMap<>(metadata);
+    }
+
+    private static List<String> tags(String path, List<String> tags) {
+        Set<String> distinct = new HashSet<>();
+        for (int i = 0; i < tags.size(); i++) {
+            distinct.add(FieldValidator.visible(path + '[' + i + ']', tags.get(i), MAX_TAG_BYTES));
+        }
+        FieldValidator.count(path, distinct.size(), MAX_TAGS);
+        return tags;
+    }
+
+    private static List<HealthCheck> checks(String path, List<HealthCheck> checks) {
+        if (checks.isEmpty()) {
+            return List.of();
+        }
+        FieldValidator.count(path, checks.size(), MAX_CHECKS);
+        List<HealthCheck> valid = new ArrayList<>(checks.size());
+        Set<String> names = new HashSet<>();
+        for (int i = 0; i < checks.size(); i++) {
+            HealthCheck check = checks.get(i);
+            String field = path + '[' + i + ']';
+            FieldValidator.name(field + ".name", check.name(), MAX_SHORT_NAME_BYTES);
+            if (!names.add(check.name())) {
+                throw new FieldValidationException(field + ".name", check.name(), "unique within the instance");
+            }
+            valid.add(new HealthCheck(
+                    check.name(),
+                    check.status(),
+                    FieldValidator.text(field + ".output", check.output(), MAX_OUTPUT_BYTES),
+                    check.probe() == null ? null : ProbeValidator.probe(field + ".probe", check.probe()),
+                    FieldValidator.number(
+                            field + ".remove_after_millis",
+                            check.removeAfterMillis(),
+                            0,
+                            LeaseOptions.MAX_REMOVE_AFTER_MILLIS),
+                    HealthCheck.NO_TIMESTAMP));
+        }
+        ProbeValidator.checkTotalSize(
+                path,
+                valid.stream()
+                        .flatMap(check -> Stream.ofNullable(check.probe()))
+                        .toList());
+        return valid;
+    }
+
+    private static InstanceOrigin origin(String path, InstanceOrigin origin) {
+        if (!origin.equals(InstanceOrigin.NONE)) {
+            FieldValidator.name(path + ".door", origin.protocol(), MAX_SHORT_NAME_BYTES);
+            FieldValidator.text(path + ".document", origin.document(), InstanceOrigin.MAX_DOCUMENT_BYTES);
+        }
+        return origin;
+    }
+}

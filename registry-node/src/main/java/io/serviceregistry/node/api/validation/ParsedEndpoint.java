@@ -1,0 +1,82 @@
+package io.serviceregistry.node.api.validation;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The parsed address of an endpoint: a URI with a scheme, a host, and a port unless the scheme has a default.
+ *
+ * <p>{@link URI} alone is not enough: it finds no host in {@code http://my_service:80}, and such names are common. The client parses
+ * addresses by the same rules, and is tested with the same cases, {@code endpoints.csv}.
+ *
+ * @param scheme in lower case
+ * @param host in lower case; an IPv6 address has no brackets
+ * @param port the explicit port, or the scheme's default
+ */
+public record ParsedEndpoint(String scheme, String host, int port) {
+    static final int MAX_BYTES = 2_048;
+    static final String RULE = "a URI of 1..2048 bytes with scheme and host, and a port of 1..65535 where the scheme"
+            + " has no default, such as http://10.0.0.7:8080";
+
+    private static final Pattern AUTHORITY =
+            Pattern.compile("(?:[^@]*@)?(?:([A-Za-z0-9._~-]+)|\\[([^\\[\\]]+)])(?::([0-9]{1,5}))?");
+    private static final Map<String, Integer> PORTS =
+            Map.of("http", 80, "ws", 80, "https", 443, "wss", 443, "ftp", 21, "ssh", 22);
+    private static final int MAX_PORT = 65_535;
+
+    public static String check(String field, String uri) {
+        if (!isValid(uri)) {
+            throw new FieldValidationException(field, uri, RULE);
+        }
+        return uri;
+    }
+
+    /** Returns true if the text is a valid endpoint address. */
+    public static boolean isValid(String text) {
+        return parse(text).isPresent();
+    }
+
+    /** Parses an endpoint address that has already been validated. */
+    public static ParsedEndpoint of(String uri) {
+        return parse(uri).orElseThrow(() -> new IllegalArgumentException("uri: " + uri + " (expected: " + RULE + ')'));
+    }
+
+    /** Parses an endpoint address, or returns empty if it is invalid. */
+    static Optional<ParsedEndpoint> parse(String text) {
+        if (text.isEmpty()
+                || text.length() > MAX_BYTES
+                || !FieldValidator.consistsOf(text, FieldValidator::isVisible)) {
+            return Optional.empty();
+        }
+        try {
+            URI uri = new URI(text);
+            if (uri.getScheme() == null || uri.getRawAuthority() == null) {
+                return Optional.empty();
+            }
+            Matcher authority = AUTHORITY.matcher(uri.getRawAuthority());
+            if (!authority.matches()) {
+                return Optional.empty();
+            }
+            String scheme = uri.getScheme().toLowerCase(Locale.ROOT);
+            String host = authority.group(1) == null ? authority.group(2) : authority.group(1);
+            String given = authority.group(3);
+            int port = given == null ? PORTS.getOrDefault(scheme, 0) : Integer.parseInt(given);
+            return port < 1 || port > MAX_PORT
+                    ? Optional.empty()
+                    : Optional.of(new ParsedEndpoint(scheme, host.toLowerCase(Locale.ROOT), port));
+        } catch (URISyntaxException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns {@code host:port}, with brackets around an IPv6 address. */
+    public String hostAndPort() {
+        return (host.contains(":") ? '[' + host + ']' : host) + ':' + port;
+    }
+}

@@ -1,0 +1,81 @@
+package io.serviceregistry.node.auth;
+
+import io.serviceregistry.node.config.section.AuditConfig;
+import io.serviceregistry.node.config.section.AuthConfig;
+import io.serviceregistry.node.config.section.RateLimitConfig;
+import io.serviceregistry.node.core.access.AccessPolicy;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The authentication, rate limiting and audit components of a node.
+ *
+ * @param enforced true if the node enforces access control regardless of the replicated setting, so that no request gets through before a
+ *     leader has enabled enforcement
+ */
+public record AuthServices(
+        boolean enforced,
+        OperatorTokens operators,
+        Optional<JwtIssuerKeys> issuerKeys,
+        CallerAuthenticator authenticator,
+        CallerRateLimiter rateLimiter,
+        MissingPermissionTracker missingPermissions,
+        AuditLog audit) {
+    private static final long FLUSH_INTERVAL_MILLIS = 500;
+    private static final long SWEEP_INTERVAL_SECONDS = 10;
+
+    /**
+     * Creates the components and reads their files.
+     *
+     * @throws StartException if a file is unusable
+     */
+    public static AuthServices of(AuthConfig config, RateLimitConfig budget, AuditConfig audit, Clock clock)
+            throws StartException {
+        OperatorTokens operators = new OperatorTokens(config.operators());
+        CallerRateLimiter rateLimiter = new CallerRateLimiter(budget, clock);
+        Optional<JwtIssuerKeys> keys = config.jwt().isPresent()
+                ? Optional.of(new JwtIssuerKeys(config.jwt().get(), clock))
+                : Optional.empty();
+        Optional<JwtAuthenticator> jwts =
+                keys.map(known -> new JwtAuthenticator(config.jwt().orElseThrow(), known, rateLimiter, clock));
+        return new AuthServices(
+                config.enforced(),
+                operators,
+                keys,
+                new CallerAuthenticator(operators, jwts, clock),
+                rateLimiter,
+                new MissingPermissionTracker(clock),
+                new AuditLog(audit, clock));
+    }
+
+    /** Returns the access control state of a view, with enforcement turned on if this node's configuration requires it. */
+    public AccessPolicy effectiveAccess(CatalogView view) {
+        AccessPolicy access = view.image().access();
+        return enforced ? access.asEnforced() : access;
+    }
+
+    /** Schedules the background tasks. Each executor may block on file I/O or on requests to the JWT issuer. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the executors report failed tasks
+    public void start(
+            Duration reloadInterval,
+            ScheduledExecutorService files,
+            ScheduledExecutorService issuer,
+            ScheduledExecutorService auditor) {
+        long reloadMillis = reloadInterval.toMillis();
+        files.scheduleWithFixedDelay(operators::reload, reloadMillis, reloadMillis, TimeUnit.MILLISECONDS);
+        files.scheduleWithFixedDelay(this::sweep, SWEEP_INTERVAL_SECONDS, SWEEP_INTERVAL_SECONDS, TimeUnit.SECONDS);
+        issuerKeys.ifPresent(keys -> issuer.scheduleWithFixedDelay(keys::reload, 0, 1, TimeUnit.SECONDS));
+        auditor.scheduleWithFixedDelay(
+                audit::flush, FLUSH_INTERVAL_MILLIS, FLUSH_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void sweep() {
+        rateLimiter.sweep();
+        authenticator.sweep();
+    }
+}

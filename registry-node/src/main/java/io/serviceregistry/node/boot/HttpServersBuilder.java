@@ -1,0 +1,64 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.section.ProtocolConfig;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.protocol.http.HttpRoutes;
+import io.serviceregistry.node.protocol.http.HttpServer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Collects HTTP routes by port, and builds one server for each port. APIs that are configured with the same port share a server. */
+final class HttpServersBuilder {
+    private record PortRoutes(PortListener listener, List<HttpRoutes> routes) {}
+
+    private final NodeConfig config;
+    private final NodeTls tls;
+    private final PortQuotas quotas;
+    private final Map<Integer, PortRoutes> byPort = new LinkedHashMap<>();
+
+    HttpServersBuilder(NodeConfig config, NodeTls tls, PortQuotas quotas) {
+        this.config = config;
+        this.tls = tls;
+        this.quotas = quotas;
+    }
+
+    /** Adds routes to the node's main HTTP port. Does nothing if the node has no HTTP port. */
+    void add(Supplier<List<HttpRoutes>> routes) {
+        PortListener.forHttp(config, tls, quotas)
+                .ifPresent(listener -> routesOn(listener).addAll(routes.get()));
+    }
+
+    /** Adds the routes of an API if it is enabled: to its own port if it has one, otherwise to the main HTTP port. */
+    void add(ProtocolConfig protocol, Supplier<HttpRoutes> routes) {
+        if (protocol.enabled() && protocol.hasOwnPort()) {
+            routesOn(PortListener.forProtocol(config, protocol, tls, quotas)).add(routes.get());
+        } else if (protocol.enabled()) {
+            add(() -> List.of(routes.get()));
+        }
+    }
+
+    /** Builds one server for each port. Every server applies {@code rules} before its own routes. */
+    List<ProtocolServer> build(List<HttpRoutes> rules, CallMetricsRecorder calls) {
+        return byPort.values().stream()
+                .<ProtocolServer>map(port -> new HttpServer(
+                        port.listener(),
+                        Stream.concat(rules.stream(), port.routes().stream()).toList(),
+                        config.limits(),
+                        calls))
+                .toList();
+    }
+
+    private List<HttpRoutes> routesOn(PortListener listener) {
+        return byPort.computeIfAbsent(listener.address().getPort(), port -> new PortRoutes(listener, new ArrayList<>()))
+                .routes();
+    }
+}

@@ -1,0 +1,230 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.health.HealthCheckCounters;
+import io.serviceregistry.node.lease.RenewalBatcher;
+import io.serviceregistry.node.metrics.Metric;
+import io.serviceregistry.node.metrics.NodeMetrics;
+import io.serviceregistry.node.net.limits.ConnectionQuota;
+import io.serviceregistry.node.net.limits.PortLimitKind;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.replica.ChangeCounters;
+import io.serviceregistry.node.replica.Replica;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
+import io.serviceregistry.node.replication.write.WritePath;
+import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.watch.WatchCounters;
+import io.serviceregistry.node.watch.WatchHub;
+import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
+
+/** Registers the counters and gauges of a node's components as metrics. */
+final class NodeMetricsBinder {
+    private static final double MILLIS = 1_000;
+    private static final double NANOS = 1_000_000_000;
+
+    private final NodeMetrics metrics;
+
+    NodeMetricsBinder(NodeMetrics metrics) {
+        this.metrics = metrics;
+    }
+
+    /** Binds the metrics that come from the node's status. The status is read once per scrape, so that their values are consistent. */
+    void bindStatus(Supplier<NodeStatusReport> source) {
+        StatusSnapshot status = new StatusSnapshot(source);
+        metrics.beforeEachScrape(status::refresh);
+        metrics.gauge(Metric.VERSION, () -> 1, "version", NodeVersion.CURRENT);
+        status.gauge(Metric.READY, now -> flag(now.ready()));
+        for (Role role : Role.values()) {
+            status.gauge(Metric.RAFT_ROLE, now -> flag(now.role() == role), "role", tag(role));
+        }
+        status.gauge(Metric.RAFT_TERM, NodeStatusReport::term);
+        status.gauge(Metric.RAFT_LEADER_KNOWN, now -> flag(!now.leaderId().isEmpty()));
+        status.gauge(Metric.REVISION, now -> now.state().revision());
+        status.gauge(Metric.REGISTRY_TIME, now -> now.state().timeMillis() / MILLIS);
+        status.gauge(Metric.INSTANCES, NodeStatusReport::instances);
+        status.gauge(Metric.LEASES, NodeStatusReport::leases);
+        status.gauge(Metric.SERVICES, NodeStatusReport::services);
+        status.gauge(Metric.AGREED_INDEX, now -> now.agreement().agreedIndex());
+        status.gauge(Metric.COMPARED_INDEX, now -> now.agreement().comparedIndex());
+        status.gauge(Metric.DIVERGED, now -> flag(now.agreement().divergence().isPresent()));
+        status.gauge(Metric.STORAGE_REPAIRING, now -> flag(now.repairing()));
+        status.gauge(Metric.DISK_SLOW, now -> now.diskSlowMillis() / MILLIS);
+        status.gauge(Metric.FEATURE_LEVEL, NodeStatusReport::featureLevel);
+        status.gauge(Metric.FEATURE_LEVEL_SUPPORTED, NodeStatusReport::supportedFeatureLevel);
+        status.gauge(Metric.SNAPSHOT_INDEX, NodeStatusReport::snapshotIndex);
+    }
+
+    void bindRepairs(RepairRecorder ofDirectory, RepairRecorder ofRaft) {
+        for (RepairRecorder.Kind kind : RepairRecorder.Kind.values()) {
+            metrics.counter(
+                    Metric.STORAGE_REPAIRS, () -> ofDirectory.count(kind) + ofRaft.count(kind), "kind", kind.label());
+        }
+    }
+
+    void bindTls(NodeTls tls, Clock clock) {
+        metrics.gauge(
+                Metric.CERTIFICATE_EXPIRES,
+                () -> tls.mode().acceptsTls()
+                        ? (tls.status().expiresAtMillis() - clock.wallMillis()) / MILLIS
+                        : Double.NaN);
+        metrics.counter(Metric.TLS_FAILURES, tls.handshakes()::failures);
+        metrics.counter(Metric.TLS_PLAINTEXT, tls.handshakes()::plaintextConnections);
+    }
+
+    void bindAccess(AuthServices auth, AdmissionControl admission, ViewPublisher views) {
+        metrics.gauge(
+                Metric.ACCESS_CLOSED,
+                () -> auth.effectiveAccess(views.current()).enforced() ? 1 : 0);
+        metrics.counter(Metric.ANONYMOUS_CALLS, admission::anonymousCalls);
+        metrics.counter(Metric.AUDIT_LOST, auth.audit()::lost);
+    }
+
+    void bindPorts(PortQuotas quotas) {
+        for (ConnectionQuota quota : quotas.all()) {
+            metrics.gauge(Metric.PORT_CONNECTIONS, quota::served, "port", quota.name());
+            metrics.gauge(Metric.PORT_CAPACITY, quota.limits()::connections, "port", quota.name());
+            for (PortLimitKind limit : PortLimitKind.values()) {
+                metrics.counter(
+                        Metric.PORT_REFUSALS,
+                        () -> quota.rejections().count(limit),
+                        "port",
+                        quota.name(),
+                        "limit",
+                        limit.label());
+            }
+        }
+    }
+
+    void bindChecks(HealthCheckCounters counts) {
+        for (CheckStatus status : CheckStatus.values()) {
+            metrics.gauge(Metric.CHECKS, counts.checks(status)::sum, "status", tag(status));
+        }
+        metrics.gauge(Metric.CHECKS_OWNED, counts.owned()::sum);
+        metrics.counter(Metric.CHECK_PROBES, counts.probes()::sum);
+        for (HealthCheckCounters.ConfirmationResult opinion : HealthCheckCounters.ConfirmationResult.values()) {
+            metrics.counter(Metric.CHECK_OPINIONS, counts.confirmations(opinion)::sum, "outcome", tag(opinion));
+        }
+    }
+
+    void bindRaft(RatisNode raft, ViewPublisher views) {
+        ConsensusView consensus = raft.consensus();
+        metrics.gauge(Metric.RAFT_COMMIT_INDEX, consensus::commitIndex);
+        metrics.gauge(Metric.RAFT_APPLIED_INDEX, consensus::appliedIndex);
+        // Reads the applied index first, so that entries applied between the two reads cannot make the lag negative.
+        metrics.gauge(Metric.RAFT_APPLY_LAG, () -> {
+            long applied = consensus.appliedIndex();
+            return Math.max(0, consensus.commitIndex() - applied);
+        });
+        metrics.gauge(Metric.SNAPSHOT_AGE, () -> {
+            long snapshot = raft.snapshotTimeMillis();
+            return Math.max(0, views.current().image().timeMillis() - snapshot) / MILLIS;
+        });
+        metrics.gauge(Metric.SNAPSHOT_DURATION, () -> raft.snapshotNanos() / NANOS);
+    }
+
+    void bindReplica(Replica replica) {
+        bindWrites(replica.writes(), replica.renewals(), replica.state().counts());
+        bindWatches(replica.state().watches());
+        ViewPublisher views = replica.state().views();
+        // Counted from the state, because the node's status lists only a limited number of services in
+        // self-preservation.
+        metrics.gauge(
+                Metric.SERVICES_HELD,
+                () -> servicesInSelfPreservation(views.current().image()));
+    }
+
+    private void bindWrites(WritePath writes, RenewalBatcher renewals, ChangeCounters changes) {
+        for (WritePriority lane : WritePriority.values()) {
+            metrics.gauge(Metric.LANE_DEPTH, () -> writes.depth(lane), "lane", tag(lane));
+            metrics.counter(Metric.LANE_SHED, () -> writes.shed(lane), "lane", tag(lane));
+        }
+        metrics.counter(Metric.ENTRIES_PROPOSED, writes::entriesProposed);
+        metrics.counter(Metric.COMMANDS_PROPOSED, writes::commandsProposed);
+        for (ChangeReason reason : ChangeReason.values()) {
+            metrics.counter(Metric.CHANGES, () -> changes.of(reason), "reason", tag(reason));
+        }
+        metrics.counter(Metric.RENEWALS, renewals::renewals);
+        metrics.counter(Metric.RENEWAL_BATCHES, renewals::batches);
+        metrics.counter(Metric.RENEWALS_SHED, renewals::rejected);
+    }
+
+    void bindReads(ConsistentViewProvider reads, CoalescedReadBarrier barrier) {
+        for (Level level : Level.values()) {
+            metrics.counter(Metric.READS, () -> reads.reads(level), "consistency", tag(level));
+        }
+        metrics.gauge(Metric.READS_WAITING, reads::waiting);
+        metrics.counter(Metric.READ_BARRIERS, barrier::confirmedRounds);
+        metrics.counter(Metric.READ_BARRIER_DOUBTS, barrier::retries);
+        metrics.gauge(Metric.READ_AGE, () -> {
+            OptionalLong ageMillis = barrier.ageMillis();
+            return ageMillis.isPresent() ? ageMillis.getAsLong() / MILLIS : Double.NaN;
+        });
+    }
+
+    void bindResponses(ResponseMemoryPool budget) {
+        metrics.gauge(Metric.RESPONSE_MEMORY, budget::usedBytes);
+        metrics.gauge(Metric.RESPONSES_WAITING, budget::waiting);
+        metrics.counter(Metric.RESPONSE_DISCONNECTS, budget::disconnects);
+    }
+
+    private void bindWatches(WatchHub watches) {
+        metrics.gauge(Metric.WATCH_STREAMS, watches::open);
+        metrics.gauge(Metric.WATCH_LAG, watches::maxLag);
+        WatchCounters counts = watches.counts();
+        metrics.counter(Metric.WATCH_RESPONSES, counts::sent);
+        metrics.counter(Metric.WATCH_CUT, counts::dropped);
+        for (Reason reason : Reason.values()) {
+            metrics.counter(Metric.WATCH_RESYNCS, () -> counts.resyncs(reason), "reason", tag(reason));
+        }
+    }
+
+    private static int servicesInSelfPreservation(StateImage image) {
+        return image.preserved().size();
+    }
+
+    private static double flag(boolean value) {
+        return value ? 1 : 0;
+    }
+
+    private static String tag(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The node status as read at the start of the current scrape. */
+    private final class StatusSnapshot {
+        private final Supplier<NodeStatusReport> source;
+        private volatile NodeStatusReport latest;
+
+        StatusSnapshot(Supplier<NodeStatusReport> source) {
+            this.source = source;
+            this.latest = source.get();
+        }
+
+        void refresh() {
+            latest = source.get();
+        }
+
+        void gauge(Metric metric, ToDoubleFunction<NodeStatusReport> value, String... tags) {
+            metrics.gauge(metric, () -> value.applyAsDouble(latest), tags);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.boot.threads.NodeThreads;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.datadir.DataDirectory;
+import io.serviceregistry.node.datadir.StartFailureMapper;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.fault.FaultHandler;
+import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.membership.LocalMembership;
+import io.serviceregistry.node.membership.NodePhase;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.listener.PortInUseException;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.raft.storage.SnapshotPreload;
+import io.serviceregistry.node.time.SystemClock;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts a node: opens the data directory, waits to bootstrap or join if the directory is empty, and maps failures to exit codes. */
+final class NodeStartup {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    private final NodeConfig config;
+    private final FaultHandler faults;
+    private final NodeTestHooks hooks;
+
+    NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) {
+        this.config = config;
+        this.faults = faults;
+        this.hooks = hooks;
+    }
+
+    /** See {@link Node#start}. */
+    Node run() throws StartException {
+        config.warnings().forEach(LOG::warn);
+        NodeTls tls = new NodeTls(config, new SystemClock());
+        if (tls.status().plaintextBeyondLoopback()) {
+            LOG.warn(
+                    "tls.mode is {}: this node accepts plaintext on a non-loopback address, so anyone who can"
+                            + " reach its ports can read and modify all data",
+                    tls.mode().configValue());
+        }
+        DataDirectory directory = DataDirectory.open(
+                config.node().dataDir(), config.cluster().id(), config.node().id());
+        Node node = null;
+        try {
+            SnapshotPreload preload = SnapshotPreload.start(
+                    directory.raft(),
+                    config.cluster().id(),
+                    NodeThreads.threadPerTask(config.node().id() + "-preload"));
+            // Must follow the creation of the data directory, which may contain the audit log.
+            AuthServices auth = AuthServices.of(config.auth(), config.budget(), config.audit(), new SystemClock());
+            LocalMembership membership = membership(directory);
+            requireFreePorts(tls);
+            ClusterJoiner joiner = new ClusterJoiner(config, tls, membership, hooks.supportedLevel());
+            try {
+                if (membership.phase() == NodePhase.NEW) {
+                    joiner.await();
+                }
+                node = new Node(config, tls, auth, faults, directory, membership, preload, hooks);
+            } finally {
+                joiner.close();
+            }
+            node.startComponents();
+            return node;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            abort(node, directory);
+            throw new StartException(ExitCode.START_FAILED, "the node was stopped before it joined the cluster", e);
+        } catch (StartException e) {
+            abort(node, directory);
+            throw e;
+        } catch (PortInUseException e) {
+            abort(node, directory);
+            throw new StartException(ExitCode.PORT_BUSY, String.valueOf(e.getMessage()), e);
+        } catch (IOException | RuntimeException e) {
+            abort(node, directory);
+            throw StartFailureMapper.explain(config, e);
+        }
+    }
+
+    private LocalMembership membership(DataDirectory directory) throws StartException, IOException {
+        LocalMembership membership = new LocalMembership(
+                config.node().id(),
+                config.cluster().members().stream().map(ClusterMember::id).toList(),
+                directory.membership());
+        if (membership.phase() == NodePhase.REMOVED) {
+            throw new StartException(
+                    ExitCode.REMOVED,
+                    "node.data-dir: " + config.node().dataDir() + " belongs to a node that was removed from the cluster"
+                            + " (to add it again, empty the directory, start the node, and run registryctl members add "
+                            + config.node().id() + ')');
+        }
+        return membership;
+    }
+
+    /**
+     * Fails early if a port is in use. The servers start after Raft, so the node would otherwise bootstrap or join a cluster and then exit.
+     */
+    private void requireFreePorts(NodeTls tls) throws PortInUseException, IOException {
+        for (PortListener listener : PortListener.all(config, tls, PortQuotas.of(config, new SystemClock()))) {
+            listener.requireFree();
+        }
+    }
+
+    private static void abort(@Nullable Node node, DataDirectory directory) {
+        if (node != null) {
+            var unused = node.stop();
+        } else {
+            closeQuietly(directory);
+        }
+    }
+
+    static void closeQuietly(DataDirectory directory) {
+        try {
+            directory.close();
+        } catch (IOException e) {
+            LOG.warn("Failed to unlock the data directory", e);
+        }
+    }
+}

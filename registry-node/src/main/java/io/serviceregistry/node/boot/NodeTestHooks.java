@@ -1,0 +1,57 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.checks.AddressFilter;
+import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.raft.RaftDependencies;
+import io.serviceregistry.node.raft.RaftSettings;
+import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.replication.Replicator;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.read.ReadBarrier;
+import io.serviceregistry.node.time.Clock;
+import java.io.IOException;
+
+/**
+ * Lets tests observe or replace components of a node, for example to verify that a deliberately broken one is detected. Production always
+ * uses {@link #STANDARD}.
+ */
+interface NodeTestHooks {
+    NodeTestHooks STANDARD = new NodeTestHooks() {};
+
+    /** Creates the node's Raft member. */
+    default RatisNode raft(RaftSettings settings, RaftDependencies surroundings) throws IOException {
+        return new RatisNode(settings, surroundings);
+    }
+
+    /** Returns the highest feature level that the node supports. */
+    default int supportedLevel() {
+        return FeatureLevel.NEWEST;
+    }
+
+    /** Called whenever an API operation requests admission for an action. */
+    default void onAdmission(ApiCaller caller, ApiAction action) {}
+
+    /** Returns the connection limits of the node's ports. */
+    default PortQuotas quotas(NodeConfig config, Clock clock) {
+        return PortQuotas.of(config, clock);
+    }
+
+    /** Returns the rule for the addresses that health check probes may connect to. */
+    default AddressFilter probeAddressRule(AddressFilter configured) {
+        return configured;
+    }
+
+    /** Returns the replicator to which the write path proposes log entries. */
+    default Replicator replicator(RatisNode raft, ViewPublisher views) {
+        return raft.replicator();
+    }
+
+    /** Returns the read barrier that linearizable client reads wait for. */
+    default ReadBarrier readBarrier(RatisNode raft, ViewPublisher views, ReadBarrier standard) {
+        return standard;
+    }
+}

@@ -1,0 +1,59 @@
+package io.serviceregistry.node.codec;
+
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.model.ZoneKey;
+import io.serviceregistry.proto.log.v1.WideScope;
+
+/**
+ * Converts the scopes of status overrides to and from protobuf. An instance scope is encoded as a plain instance key, as it was before
+ * service and zone scopes existed.
+ */
+final class OverrideScopeCodec {
+    private OverrideScopeCodec() {}
+
+    /** Encodes the scope of a single instance. */
+    static io.serviceregistry.proto.log.v1.InstanceKey key(OverrideScope scope) {
+        return ModelCodec.toProto(scope.<InstanceKey>map(
+                instance -> instance, service -> mustBe(scope, "an instance"), zone -> mustBe(scope, "an instance")));
+    }
+
+    /** Encodes a service or zone scope. */
+    static WideScope wide(OverrideScope scope) {
+        return scope.<WideScope>map(
+                instance -> mustBe(scope, "a service or a zone"),
+                service -> WideScope.newBuilder()
+                        .setService(io.serviceregistry.proto.log.v1.ServiceKey.newBuilder()
+                                .setNamespace(FieldChecks.text(service.namespace(), "namespace"))
+                                .setService(FieldChecks.text(service.service(), "service")))
+                        .build(),
+                zone -> WideScope.newBuilder()
+                        .setZone(io.serviceregistry.proto.log.v1.ZoneKey.newBuilder()
+                                .setNamespace(FieldChecks.text(zone.namespace(), "namespace"))
+                                .setZone(FieldChecks.text(zone.zone(), "zone")))
+                        .build());
+    }
+
+    /** Decodes a service or zone scope. */
+    static OverrideScope wide(WideScope proto) {
+        FieldChecks.rejectUnknown(proto);
+        return switch (proto.getScopeCase()) {
+            case SERVICE -> {
+                FieldChecks.rejectUnknown(proto.getService());
+                yield OverrideScope.of(new ServiceKey(
+                        proto.getService().getNamespace(), proto.getService().getService()));
+            }
+            case ZONE -> {
+                FieldChecks.rejectUnknown(proto.getZone());
+                yield OverrideScope.of(new ZoneKey(
+                        proto.getZone().getNamespace(), proto.getZone().getZone()));
+            }
+            case SCOPE_NOT_SET -> throw FieldChecks.corrupt(proto, "scope is missing");
+        };
+    }
+
+    private static <T> T mustBe(OverrideScope scope, String expected) {
+        throw new IllegalArgumentException(scope + " (expected: " + expected + ')');
+    }
+}

@@ -1,0 +1,100 @@
+package io.serviceregistry.node.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.NodeAddresses;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.section.ConfigKeys;
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.HostPort;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Parses the list of cluster members from the configuration file or from an environment variable. */
+final class MemberListParser {
+    static final String VARIABLE_SYNTAX =
+            "id=grpc,peer,raft or id=grpc,peer,raft,http for each, separated by semicolons";
+
+    private static final Set<String> KEYS = Stream.concat(
+                    Stream.of("id"), Stream.of(PortType.values()).map(PortType::key))
+            .collect(Collectors.toSet());
+
+    private MemberListParser() {}
+
+    static List<ClusterMember> fromFile(JsonNode list) {
+        if (!list.isArray()) {
+            throw new ConfigException(ConfigKeys.MEMBERS, list, "a list of members, each with id, grpc, peer and raft");
+        }
+        List<ClusterMember> members = new ArrayList<>();
+        for (int i = 0; i < list.size(); i++) {
+            members.add(member(ConfigKeys.MEMBERS + "[" + i + "]", list.get(i)));
+        }
+        return members;
+    }
+
+    private static ClusterMember member(String key, JsonNode node) {
+        if (!node.isObject()) {
+            throw new ConfigException(key, node, "a member with id, grpc, peer and raft");
+        }
+        for (Iterator<String> names = node.fieldNames(); names.hasNext(); ) {
+            String name = names.next();
+            if (!KEYS.contains(name)) {
+                throw ConfigSources.unknownKey(
+                        key + "." + name,
+                        KEYS.stream().map(known -> key + "." + known).sorted().toList());
+            }
+        }
+        String id = scalar(key + ".id", node.path("id"));
+        SortedMap<PortType, HostPort> addresses = new TreeMap<>();
+        for (PortType port : PortType.values()) {
+            JsonNode address = node.path(port.key());
+            if (port.isRequired() || !isAbsent(address)) {
+                String portKey = key + '.' + port.key();
+                addresses.put(port, HostPort.parse(portKey, scalar(portKey, address)));
+            }
+        }
+        return new ClusterMember(id, new NodeAddresses(addresses));
+    }
+
+    private static String scalar(String key, JsonNode node) {
+        if (isAbsent(node)) {
+            throw new ConfigException(key, key + " is missing");
+        }
+        if (!node.isValueNode()) {
+            throw new ConfigException(key, node, "a single value");
+        }
+        return node.asText().strip();
+    }
+
+    /** Returns true if the YAML key is missing or has an empty value. */
+    private static boolean isAbsent(JsonNode node) {
+        return node.isMissingNode()
+                || node.isNull()
+                || (node.isTextual() && node.asText().isBlank());
+    }
+
+    static List<ClusterMember> fromVariable(String text) {
+        List<ClusterMember> members = new ArrayList<>();
+        for (String item : text.strip().replaceFirst(";$", "").split(";", -1)) {
+            int equals = item.indexOf('=');
+            String[] addresses = item.substring(equals + 1).split(",", -1);
+            if (equals < 0 || addresses.length < 3 || addresses.length > PortType.values().length) {
+                throw new ConfigException(ConfigKeys.MEMBERS, text, VARIABLE_SYNTAX);
+            }
+            String key = ConfigKeys.MEMBERS + "[" + members.size() + "]";
+            SortedMap<PortType, HostPort> found = new TreeMap<>();
+            for (int i = 0; i < addresses.length; i++) {
+                PortType port = PortType.values()[i];
+                found.put(port, HostPort.parse(key + '.' + port.key(), addresses[i].strip()));
+            }
+            members.add(new ClusterMember(item.substring(0, equals).strip(), new NodeAddresses(found)));
+        }
+        return members;
+    }
+}

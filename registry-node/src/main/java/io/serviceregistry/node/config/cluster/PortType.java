@@ -1,0 +1,28 @@
+package io.serviceregistry.node.config.cluster;
+
+import java.util.Locale;
+
+/**
+ * The types of port on which a node listens, each with its own address. A new constant is parsed, stored and announced to the other nodes
+ * automatically, once {@code AddressEntry} in the peer schema has a field for it.
+ */
+public enum PortType {
+    /** The port for gRPC clients. */
+    GRPC,
+    /** The port for requests from other nodes. */
+    PEER,
+    /** The port of the Raft transport. */
+    RAFT,
+    /** The optional port for HTTP clients. */
+    HTTP;
+
+    /** Returns the name of this port in configuration files, data files and schemas. */
+    public String key() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns true if every node must have this port. */
+    public boolean isRequired() {
+        return this == GRPC || this == PEER || this == RAFT;
+    }
+}

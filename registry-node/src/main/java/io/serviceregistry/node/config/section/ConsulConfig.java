@@ -1,0 +1,30 @@
+package io.serviceregistry.node.config.section;
+
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ServerUrl;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Settings of the Consul API: the configuration section {@code consul}.
+ *
+ * @param bridge the Consul agent with which the catalog is synchronized
+ * @param datacenter the datacenter name, in lower case; also used as a label in DNS names
+ */
+public record ConsulConfig(ProtocolConfig protocol, Optional<ServerUrl> bridge, String datacenter) {
+    public static final String BRIDGE = "consul.bridge";
+    public static final String DATACENTER = "consul.datacenter";
+
+    public ConsulConfig {
+        if (!datacenter.matches(DnsConfig.LABEL)) {
+            throw new ConfigException(DATACENTER, datacenter, "1 to 63 of a-z 0-9 _ -");
+        }
+    }
+
+    public static ConsulConfig read(ConfigValues values) {
+        return new ConsulConfig(
+                ProtocolConfig.read("consul", values),
+                Optional.of(values.text(BRIDGE)).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),
+                values.text(DATACENTER).toLowerCase(Locale.ROOT));
+    }
+}

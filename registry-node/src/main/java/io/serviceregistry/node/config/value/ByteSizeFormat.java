@@ -1,0 +1,44 @@
+package io.serviceregistry.node.config.value;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Parses and formats byte sizes such as {@code 64MB}: an integer with a unit. Units are powers of 1,024. */
+public final class ByteSizeFormat {
+    static final String SYNTAX = "a size such as 512KB, 64MB or 1GB";
+
+    /** Also accepts MiB, and M as in JVM options. All of them mean the same as MB. */
+    private static final Pattern PATTERN =
+            Pattern.compile("([0-9]{1,9}) ?(?:([KMG])(?:i?B)?|B)", Pattern.CASE_INSENSITIVE);
+
+    private static final String UNITS = "KMG";
+
+    private ByteSizeFormat() {}
+
+    public static long parse(String key, String text) {
+        if (text.matches("[0-9]+")) {
+            throw new ConfigException(key, text, "a size with its unit, such as " + text + "B or " + text + "MB");
+        }
+        Matcher form = PATTERN.matcher(text);
+        if (!form.matches()) {
+            throw new ConfigException(key, text, SYNTAX);
+        }
+        String unit = form.group(2);
+        return Long.parseLong(form.group(1)) << (unit == null ? 0 : shift(unit.toUpperCase(Locale.ROOT)));
+    }
+
+    static String format(long bytes) {
+        for (String unit : List.of("G", "M", "K")) {
+            if (bytes != 0 && bytes % (1L << shift(unit)) == 0) {
+                return (bytes >> shift(unit)) + unit + "B";
+            }
+        }
+        return bytes + "B";
+    }
+
+    private static int shift(String unit) {
+        return 10 * (UNITS.indexOf(unit) + 1);
+    }
+}

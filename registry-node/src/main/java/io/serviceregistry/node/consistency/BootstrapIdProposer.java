@@ -1,0 +1,53 @@
+package io.serviceregistry.node.consistency;
+
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.FoundCluster;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replication.write.LeaderTask;
+import io.serviceregistry.node.time.Clock;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Leader task that proposes the bootstrap id of a cluster that has none because it is new, restored or just upgraded.
+ *
+ * <p>The id is the wall-clock time in microseconds. A later cluster therefore grants higher lease ids than an earlier one has reached, so
+ * even a client that cannot compare bootstrap ids finds that its old lease is unknown.
+ */
+public final class BootstrapIdProposer implements LeaderTask {
+    /**
+     * Upper bound of the id, reached in the year 2112. A wrong clock must not push lease ids past 2^53, where JSON parsers round numbers.
+     */
+    private static final long MAX_BOOTSTRAP_ID = 1L << 52;
+
+    private static final int MICROS_PER_MILLI = 1_000;
+
+    private final Clock clock;
+
+    public BootstrapIdProposer(Clock clock) {
+        this.clock = clock;
+    }
+
+    @Override
+    public void beginTerm(long term, Supplier<CatalogView> current) {}
+
+    @Override
+    public List<Command> dueCommands(CatalogView view, long timeMillis) {
+        if (!isDue(view)) {
+            return List.of();
+        }
+        // The last three digits are arbitrary, so that two clusters bootstrapped in the same millisecond differ.
+        long micros = clock.wallMillis() * MICROS_PER_MILLI + Math.floorMod(clock.monotonicNanos(), MICROS_PER_MILLI);
+        return List.of(new FoundCluster(Math.floorMod(micros, MAX_BOOTSTRAP_ID)));
+    }
+
+    @Override
+    public boolean delaysWrites(CatalogView view) {
+        return isDue(view);
+    }
+
+    private static boolean isDue(CatalogView view) {
+        return view.image().featureLevel() >= FeatureLevel.BOOTSTRAP_ID && view.bootstrapId() == 0;
+    }
+}

@@ -1,0 +1,56 @@
+package io.serviceregistry.node.core.access;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.pcollections.TreePMap;
+
+/**
+ * The access control part of the replicated state: all grants, and whether they are enforced.
+ *
+ * @param enforced true if access control is enforced
+ * @param revision the revision of the last change to the policy, or 0 if it has never changed
+ */
+public record AccessPolicy(boolean enforced, long revision, TreePMap<String, Grant> grants) {
+    public static final AccessPolicy INITIAL = new AccessPolicy(false, 0, TreePMap.empty());
+
+    private static final Grant OPERATOR_GRANT =
+            new Grant(CallerIdentity.OPERATOR_PREFIX, List.of(AccessRule.EVERYTHING), "", Grant.NEVER, "");
+
+    /** Returns a policy with the same grants and with access control enforced. */
+    public AccessPolicy asEnforced() {
+        return enforced ? this : new AccessPolicy(true, revision, grants);
+    }
+
+    /** Returns a caller's permissions, or empty if the caller's token is invalid. An invalid token is never treated as anonymous. */
+    public Optional<Permissions> permissionsOf(CallerIdentity caller) {
+        List<Grant> found = new ArrayList<>(2);
+        if (!caller.token().isEmpty()) {
+            Grant grant = grants.get(caller.token());
+            if (grant == null || !grant.matchesTokenHash(caller.tokenHash())) {
+                return Optional.empty();
+            }
+            found.add(grant);
+        }
+        if (caller.isOperator()) {
+            found.add(OPERATOR_GRANT);
+        }
+        for (String name : caller.names()) {
+            add(name, found);
+            for (int i = 0; i < name.length(); i++) {
+                if (name.charAt(i) == '/' || name.charAt(i) == ':') {
+                    add(name.substring(0, i + 1) + AccessRule.ALL, found);
+                }
+            }
+        }
+        add(CallerIdentity.ANONYMOUS, found);
+        return Optional.of(new Permissions(!enforced, found));
+    }
+
+    private void add(String principal, List<Grant> found) {
+        Grant grant = grants.get(principal);
+        if (grant != null) {
+            found.add(grant);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.serviceregistry.node.core.access;
+
+import io.serviceregistry.node.core.model.ServiceKey;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The permissions of one caller at one revision of the state.
+ *
+ * @param unenforced true if access control is not enforced
+ * @param grants the grants that apply to the caller
+ */
+public record Permissions(boolean unenforced, List<Grant> grants) {
+    public static final Permissions NONE = new Permissions(false, List.of());
+
+    public boolean allows(RequiredPermission required) {
+        AccessVerb verb = required.verb();
+        if (unenforced && !required.alwaysEnforced()) {
+            return true;
+        }
+        if (verb == null) {
+            return !grants.isEmpty();
+        }
+        for (Grant grant : grants) {
+            for (AccessRule rule : grant.rules()) {
+                if (rule.allows(verb, required.scope())) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns true if listings and watches may show the service to this caller. */
+    public boolean canDiscover(ServiceKey service) {
+        return unenforced || allows(RequiredPermission.of(AccessVerb.DISCOVER, service));
+    }
+
+    /**
+     * Returns the name patterns of the services that the caller may discover in a namespace. If two results are equal, a watch shows the
+     * same services under both.
+     */
+    public List<String> visiblePatterns(String namespace) {
+        if (allows(RequiredPermission.of(AccessVerb.DISCOVER, new AccessScope(namespace, AccessRule.ALL)))) {
+            return List.of(AccessRule.ALL);
+        }
+        return rules().stream()
+                .filter(rule -> rule.allows(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)))
+                .map(AccessRule::service)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    public List<AccessRule> rules() {
+        return grants.stream().flatMap(grant -> grant.rules().stream()).toList();
+    }
+
+    /** Returns the permissions that would remain if access control were enforced and {@code anonymous} had no grant. */
+    public Permissions withoutAnonymous() {
+        List<Grant> withoutAnonymous = new ArrayList<>(grants);
+        withoutAnonymous.removeIf(grant -> grant.principal().equals(CallerIdentity.ANONYMOUS));
+        return new Permissions(false, withoutAnonymous);
+    }
+}

@@ -1,0 +1,72 @@
+package io.serviceregistry.node.core.command;
+
+import io.serviceregistry.node.core.model.Fingerprint;
+import java.util.List;
+
+/** The outcome of applying a command, identical on every node. A rejection is returned as a value, not thrown. */
+public sealed interface CommandOutcome extends Fingerprint.Part {
+    /** The outcome of a successful command that returns no data. */
+    CommandOutcome DONE = new Done();
+
+    /** Returns a rejection without a detail value. */
+    static CommandOutcome rejected(RejectionReason reason) {
+        return new Rejected(reason, 0);
+    }
+
+    /** The instance was registered and granted a lease. */
+    record Registered(long leaseId) implements CommandOutcome {
+        @Override
+        public void addTo(Fingerprint fingerprint) {
+            fingerprint.add(1).add(leaseId);
+        }
+    }
+
+    /** The update succeeded, and the instance now has the given revision. */
+    record Updated(long modifiedRevision) implements CommandOutcome {
+        @Override
+        public void addTo(Fingerprint fingerprint) {
+            fingerprint.add(2).add(modifiedRevision);
+        }
+    }
+
+    /** The command succeeded and returns no data. */
+    record Done() implements CommandOutcome {
+        @Override
+        public void addTo(Fingerprint fingerprint) {
+            fingerprint.add(3);
+        }
+    }
+
+    /** The command was rejected. Each {@link RejectionReason} documents the meaning of {@code detail}. */
+    record Rejected(RejectionReason reason, long detail) implements CommandOutcome {
+        @Override
+        public void addTo(Fingerprint fingerprint) {
+            fingerprint.add(4).add(reason.number()).add(detail);
+        }
+    }
+
+    /**
+     * The outcome of a batch of renewals. All leases were renewed except those in {@code replaced} and {@code unknown}. Each list is
+     * sorted.
+     *
+     * @param recovered leases that had expired and are live again
+     * @param replaced leases that a newer registration of the instance has replaced; they can never be renewed again
+     * @param unknown leases that were removed or never granted
+     */
+    record Renewed(List<Long> recovered, List<Long> replaced, List<Long> unknown) implements CommandOutcome {
+        public Renewed {
+            recovered = List.copyOf(recovered);
+            replaced = List.copyOf(replaced);
+            unknown = List.copyOf(unknown);
+        }
+
+        @Override
+        public void addTo(Fingerprint fingerprint) {
+            fingerprint.add(5);
+            for (List<Long> leases : List.of(recovered, replaced, unknown)) {
+                fingerprint.add(leases.size());
+                leases.forEach(fingerprint::add);
+            }
+        }
+    }
+}

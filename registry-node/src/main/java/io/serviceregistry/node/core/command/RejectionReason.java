@@ -1,0 +1,59 @@
+package io.serviceregistry.node.core.command;
+
+/** The reason why a command was rejected. The numbers match the public {@code ErrorReason} and are stored in snapshots. */
+public enum RejectionReason {
+    INSTANCE_NOT_FOUND(2),
+    /** The instance is already registered. The detail is its lease id. */
+    INSTANCE_EXISTS(3),
+    /** A newer registration replaced the lease. The detail is the instance's current lease id, or 0 if the instance no longer exists. */
+    LEASE_REPLACED(4),
+    LEASE_UNKNOWN(5),
+    /** The instance does not have the expected revision. The detail is its current revision. */
+    REVISION_MISMATCH(6),
+    /** The service has reached its instance limit. The detail is the limit. */
+    TOO_MANY_INSTANCES(7),
+    /** The table of request outcomes kept for deduplication is full. The detail is the limit. */
+    TOO_MANY_REQUESTS_REMEMBERED(8),
+    REQUEST_TOO_OLD(9),
+    /** The command reached apply after its deadline. The detail is the deadline, in registry time. */
+    DEADLINE_PASSED(10),
+    REQUEST_ID_REUSED(18),
+    /** The registry has reached its limit of instances, or of status overrides on single instances. The detail is the limit. */
+    REGISTRY_FULL(20),
+    OVERRIDE_NOT_FOUND(21),
+    SERVICE_NOT_HELD(22),
+    /** The limit of status overrides on services and zones is reached. The detail is the limit. */
+    TOO_MANY_OVERRIDES(30),
+    /** The cluster's feature level is too low for the command. The detail is the required level. */
+    FEATURE_LEVEL_TOO_LOW(31),
+    /** The caller's token is invalid. The detail is 1 if the outcome of an earlier attempt of the request is stored, otherwise 0. */
+    UNAUTHENTICATED(32),
+    /** The caller lacks the required permission. The detail is the same as for {@link #UNAUTHENTICATED}. */
+    PERMISSION_DENIED(33),
+    /** Permissions changed after a node authorized a batch of renewals. The node then authorizes them again. */
+    PERMISSION_CHANGED(34),
+    GRANT_NOT_FOUND(35),
+    TOKEN_EXISTS(36),
+    /** The limit of grants is reached. The detail is the limit. */
+    TOO_MANY_GRANTS(37),
+    /** The health check does not exist, or its probe is no longer the one that was run. */
+    CHECK_NOT_FOUND(38),
+    /** A probe's endpoint does not exist, or a header has the redaction placeholder and there is no stored value to substitute. */
+    PROBE_REFUSED(39);
+
+    private final int number;
+
+    RejectionReason(int number) {
+        this.number = number;
+    }
+
+    /** Returns true if the caller failed authentication or authorization. */
+    public boolean isAccessDenied() {
+        return this == UNAUTHENTICATED || this == PERMISSION_DENIED;
+    }
+
+    /** Returns the reason's number in the protobuf schemas. */
+    public int number() {
+        return number;
+    }
+}

@@ -1,0 +1,191 @@
+package io.serviceregistry.node.core.state;
+
+import io.serviceregistry.node.core.access.AccessPolicy;
+import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Lease;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.model.StatusOverride;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.pcollections.TreePMap;
+
+/**
+ * Converts the state in a backup into the initial state of a new cluster. Deterministic: equal backups give equal states on any machine.
+ *
+ * <p>The old cluster kept running for an unknown time after the backup, and its clients still hold values from then. So revisions, lease
+ * ids and registry time jump to values that the old cluster never reached. As a result, a revision that a client has seen is never reused
+ * for a different state. A lease granted after the backup is always unknown, so its client re-registers. A request to the old cluster whose
+ * outcome is not stored is rejected as too old, because it may already have taken effect.
+ *
+ * <p>All registry timestamps shift by the same amount, which preserves durations. Clients have had no cluster to renew with, so each live
+ * lease gets a full TTL, and each expired instance gets its full removal delay.
+ */
+public final class BackupRestorer {
+    /** Amount added to the revision and the next lease id on restore: eleven days at 1,000 changes per second. */
+    public static final long COUNTER_BUMP = 1_000_000_000;
+
+    /** Amount added to registry time on restore: more than 100 days. */
+    public static final long TIME_BUMP_MILLIS = 10_000_000_000L;
+
+    private final StateImage backup;
+    private final long nowMillis;
+
+    private BackupRestorer(StateImage backup) {
+        this.backup = backup;
+        this.nowMillis = shifted(backup.timeMillis());
+    }
+
+    /** Returns the initial state of a cluster that is restored from the given backup. */
+    public static StateImage of(StateImage backup) {
+        return new BackupRestorer(backup).image();
+    }
+
+    private StateImage image() {
+        StateImage.Scalars old = backup.scalars();
+        StateImage.Scalars scalars = new StateImage.Scalars(
+                old.term(),
+                old.logIndex(),
+                Math.addExact(old.revision(), COUNTER_BUMP),
+                nowMillis,
+                Math.addExact(old.nextLeaseId(), COUNTER_BUMP),
+                shifted(old.graceUntilMillis()),
+                old.startedTerm(),
+                nowMillis - 1,
+                old.settings(),
+                old.featureLevel(),
+                // The first leader logs a new bootstrap id, so two restores of one backup grant different lease ids.
+                0);
+        StateImage image = new StateImage(
+                scalars,
+                mapped(backup.services(), this::restored),
+                backup.instances(),
+                PersistentIdMap.from(mapped(backup.leases(), this::restored)),
+                backup.replacedLeases(),
+                mapped(backup.overrides(), this::restored),
+                mapped(backup.expiries(), this::restored),
+                mapped(
+                        backup.preserved(),
+                        preserved -> new PreservedService(
+                                preserved.service(), shifted(preserved.untilMillis()), preserved.minLive())),
+                mapped(backup.clients(), this::restored),
+                mapped(backup.requests(), this::restored),
+                DigestComparison.NONE, // the last consistency check was of the old cluster's nodes
+                new AccessPolicy(
+                        backup.access().enforced(),
+                        backup.access().revision(),
+                        mapped(backup.access().grants(), this::restored)),
+                backup.history(),
+                0);
+        return new RegistryState(image).image();
+    }
+
+    private Service restored(Service service) {
+        return new Service(
+                service.key(),
+                mapped(service.instances(), this::restored),
+                service.lapsed(),
+                service.modifiedRevision());
+    }
+
+    private Instance restored(Instance instance) {
+        return new Instance(
+                instance.spec()
+                        .withChecks(instance.spec().checks().stream()
+                                .map(this::restored)
+                                .toList()),
+                instance.leaseId(),
+                instance.registeredRevision(),
+                instance.modifiedRevision(),
+                shifted(instance.registeredAtMillis()),
+                shifted(instance.modifiedAtMillis()),
+                instance.reason(),
+                instance.expiryCount(),
+                instance.expired() ? nowMillis : Instance.NOT_EXPIRED);
+    }
+
+    private HealthCheck restored(HealthCheck check) {
+        return check.isBasic() ? check : check.withSince(shifted(check.sinceMillis()));
+    }
+
+    /** Renews a live lease. An expired lease keeps a deadline in the past, because that is how a renewal detects that it had expired. */
+    private Lease restored(Lease lease) {
+        if (lease.ttlMillis() == InstanceSpec.NO_TTL) {
+            return lease;
+        }
+        return isExpired(lease.key())
+                ? new Lease(
+                        lease.id(), lease.key(), lease.ttlMillis(), shifted(lease.deadlineMillis()), lease.renewals())
+                : lease.renewed(nowMillis);
+    }
+
+    private boolean isExpired(InstanceKey key) {
+        ServiceKey service = key.service();
+        Service found = backup.services().get(service);
+        Instance instance = found == null ? null : found.instances().get(key.instanceId());
+        return instance != null && instance.expired();
+    }
+
+    private StatusOverride restored(StatusOverride override) {
+        return override.expiresAtMillis() == StatusOverride.NEVER
+                ? override
+                : new StatusOverride(
+                        override.scope(),
+                        override.status(),
+                        override.reason(),
+                        override.owner(),
+                        shifted(override.expiresAtMillis()));
+    }
+
+    private Grant restored(Grant grant) {
+        return grant.expiresAtMillis() == Grant.NEVER
+                ? grant
+                : new Grant(
+                        grant.principal(),
+                        grant.rules(),
+                        grant.note(),
+                        shifted(grant.expiresAtMillis()),
+                        grant.tokenHash());
+    }
+
+    private RecentExpiry restored(RecentExpiry expiry) {
+        return new RecentExpiry(
+                expiry.leaseId(),
+                expiry.service(),
+                shifted(expiry.countsUntilMillis()),
+                expiry.removed(),
+                expiry.zone());
+    }
+
+    private ClientSession restored(ClientSession client) {
+        return new ClientSession(client.id(), client.lowestPending(), shifted(client.cleanupAtMillis()));
+    }
+
+    private CompletedRequest restored(CompletedRequest request) {
+        CommandPosition at = request.result().position();
+        CommandPosition moved =
+                new CommandPosition(at.revision(), at.logIndex(), at.commandIndex(), shifted(at.timeMillis()));
+        return new CompletedRequest(
+                request.key(),
+                request.fingerprint(),
+                new CommandResult(moved, request.result().outcome()));
+    }
+
+    private static long shifted(long timeMillis) {
+        return Math.addExact(timeMillis, TIME_BUMP_MILLIS);
+    }
+
+    private static <K extends Comparable<? super K>, V> TreePMap<K, V> mapped(
+            Map<K, V> table, UnaryOperator<V> restored) {
+        SortedMap<K, V> mapped = new TreeMap<>();
+        table.forEach((key, value) -> mapped.put(key, restored.apply(value)));
+        return TreePMap.fromSortedMap(mapped);
+    }
+}

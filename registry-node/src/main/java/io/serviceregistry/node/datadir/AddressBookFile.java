@@ -1,0 +1,85 @@
+package io.serviceregistry.node.datadir;
+
+import io.serviceregistry.node.config.cluster.NodeAddresses;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.membership.address.AddressEntry;
+import io.serviceregistry.node.membership.address.AddressStore;
+import io.serviceregistry.node.storage.file.RedundantFile;
+import io.serviceregistry.node.storage.file.RepairRecorder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stores the addresses of the cluster's nodes in {@code addresses.properties} in the data directory. */
+public final class AddressBookFile implements AddressStore {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressBookFile.class);
+    private static final String NAME = "addresses.properties";
+    private static final String GENERATION = ".generation";
+
+    private final RedundantFile file;
+    private final List<AddressEntry> loaded;
+    private final Executor writer;
+
+    /**
+     * Reads the stored addresses.
+     *
+     * @param writer a serial executor that may block on disk I/O
+     */
+    AddressBookFile(Path directory, Executor writer, RepairRecorder repairs) throws IOException {
+        this.file = new RedundantFile(directory.resolve(NAME), "Where the nodes said that they are. Do not edit.");
+        this.writer = writer;
+        this.loaded = parse(file.recover(repairs).orElseGet(Properties::new));
+    }
+
+    @Override
+    public Collection<AddressEntry> load() {
+        return loaded;
+    }
+
+    @Override
+    public void save(Collection<AddressEntry> entries) {
+        Properties properties = new Properties();
+        for (AddressEntry entry : entries) {
+            String id = entry.nodeId();
+            properties.setProperty(id + GENERATION, Long.toString(entry.generation()));
+            for (PortType port : PortType.values()) {
+                properties.setProperty(id + '.' + port.key(), entry.addresses().text(port));
+            }
+        }
+        writer.execute(() -> write(properties));
+    }
+
+    private void write(Properties properties) {
+        try {
+            file.write(properties);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Failed to store the addresses of the other nodes: this node must rediscover them after a"
+                            + " restart",
+                    e);
+        }
+    }
+
+    private static List<AddressEntry> parse(Properties properties) throws IOException {
+        try {
+            return properties.stringPropertyNames().stream()
+                    .filter(key -> key.endsWith(GENERATION))
+                    .map(key -> entry(key.substring(0, key.length() - GENERATION.length()), properties))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw new IOException(NAME + ": " + e.getMessage() + " (expected: the file as the node wrote it)", e);
+        }
+    }
+
+    private static AddressEntry entry(String id, Properties properties) {
+        return new AddressEntry(
+                id,
+                Long.parseLong(properties.getProperty(id + GENERATION)),
+                NodeAddresses.parse(port -> properties.getProperty(id + '.' + port.key())));
+    }
+}

@@ -1,0 +1,100 @@
+package io.serviceregistry.node.datadir;
+
+import io.serviceregistry.node.codec.BackupContents;
+import io.serviceregistry.node.codec.BackupFile;
+import io.serviceregistry.node.codec.CorruptSnapshotException;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.core.state.BackupRestorer;
+import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.peer.OldClusterDetector;
+import io.serviceregistry.node.raft.storage.RestoredStorageWriter;
+import io.serviceregistry.node.time.SystemClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Initializes a data directory from a backup, so that its node bootstraps a new cluster with that state. Every member must be restored from
+ * the same backup before its first start.
+ *
+ * <p>After an interrupted restore, no node starts on the directory, and the restore can be repeated.
+ */
+public final class BackupRestore {
+    private BackupRestore() {}
+
+    /**
+     * Restores a backup into the data directory, and returns a one-line summary.
+     *
+     * @param allowOldCluster whether to skip the check that the cluster of the backup is stopped
+     * @param progress receives progress messages
+     * @throws StartException if the restore fails; nothing has changed unless the cause is a disk error
+     */
+    public static String run(NodeConfig config, Path file, boolean allowOldCluster, Consumer<String> progress)
+            throws StartException {
+        progress.accept("reading " + file);
+        BackupContents backup = read(file);
+        String clusterId = config.cluster().configuredId();
+        if (config.cluster().isConfiguredOrRecovered(backup.clusterId())) {
+            throw new StartException(
+                    ExitCode.BACKUP_REFUSED,
+                    "cluster.id: " + clusterId + " is the cluster of the backup " + file
+                            + " (expected: a new id, so that no node or client of the old cluster confuses the two;"
+                            + " --recover keeps the configuration)");
+        }
+        if (!allowOldCluster) {
+            requireOldClusterStopped(backup, config, progress);
+        }
+        return write(config, clusterId, backup, DataDirectory::startRestore, progress);
+    }
+
+    /** Writes the initial state of a new cluster. {@code clear} must leave the directory marked as unfinished and without a log. */
+    static String write(
+            NodeConfig config,
+            String clusterId,
+            BackupContents backup,
+            DataDirectory.Preparation clear,
+            Consumer<String> progress)
+            throws StartException {
+        StateImage image = BackupRestorer.of(backup.image());
+        Path dataDir = config.node().dataDir();
+        try (DataDirectory directory =
+                DataDirectory.open(dataDir, clusterId, config.node().id(), clear)) {
+            progress.accept("writing " + image.instances() + " instances to " + dataDir);
+            String fingerprint = RestoredStorageWriter.write(directory.raft(), clusterId, image);
+            directory.finishRestore(fingerprint);
+            return "restored " + image.instances() + " instances of cluster " + backup.clusterId() + " at revision "
+                    + backup.image().revision() + " to " + dataDir + ": revision " + image.revision()
+                    + " of cluster " + clusterId + ", state " + fingerprint.substring(0, 12);
+        } catch (IOException e) {
+            throw new StartException(
+                    ExitCode.DATA_DIRECTORY, "node.data-dir: " + dataDir + " cannot be written: " + e, e);
+        }
+    }
+
+    static void requireOldClusterStopped(BackupContents backup, NodeConfig config, Consumer<String> progress)
+            throws StartException {
+        progress.accept("looking for members of cluster " + backup.clusterId());
+        Optional<String> evidence =
+                OldClusterDetector.findEvidence(backup, config, new NodeTls(config, new SystemClock()));
+        if (evidence.isPresent()) {
+            throw new StartException(
+                    ExitCode.OLD_CLUSTER_RUNS,
+                    "the cluster of the backup " + evidence.get()
+                            + " (expected: all its members permanently stopped; --beside-old skips this check)");
+        }
+    }
+
+    static BackupContents read(Path file) throws StartException {
+        try {
+            return BackupFile.read(file);
+        } catch (CorruptSnapshotException e) {
+            throw new StartException(ExitCode.BACKUP_REFUSED, "the backup cannot be restored: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new StartException(ExitCode.BACKUP_REFUSED, "the backup cannot be read: " + e, e);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package io.serviceregistry.node.datadir;
+
+import io.serviceregistry.node.codec.BackupContents;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.NodeIdentityFile;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.fault.StartException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces a cluster that has lost its majority with a new one that has the same configuration and certificates. It differs from
+ * {@link BackupRestore} in two ways: the new cluster id is derived from the backup and stored in the data directory, and the previous data is
+ * moved aside.
+ *
+ * <p>A recovery deletes nothing, and may be repeated after an interruption or after it has succeeded.
+ */
+public final class ClusterRecovery {
+    private @Nullable Path aside;
+
+    private ClusterRecovery() {}
+
+    /**
+     * Prepares the data directory of one member.
+     *
+     * @param allowOldCluster whether to skip the check that the old cluster is stopped
+     * @param progress receives progress messages
+     * @return a summary in one line
+     */
+    public static String run(NodeConfig config, Path file, boolean allowOldCluster, Consumer<String> progress)
+            throws StartException {
+        progress.accept("reading " + file);
+        BackupContents backup = BackupRestore.read(file);
+        ClusterConfig cluster = config.cluster();
+        if (!cluster.isConfiguredOrRecovered(backup.clusterId())) {
+            throw new StartException(
+                    ExitCode.BACKUP_REFUSED,
+                    "the backup is of cluster " + backup.clusterId() + ", but cluster.id is " + cluster.configuredId()
+                            + " (expected: a backup of this cluster; to copy another cluster, restore its backup)");
+        }
+        // The same backup yields the same cluster id on every machine.
+        String newId = cluster.recoveredId(Objects.hash(
+                backup.clusterId(), backup.image().logIndex(), backup.image().digest()));
+        Path dataDir = config.node().dataDir();
+        if (cluster.id().equals(newId) && DataDirectory.hasUsableLog(dataDir)) {
+            return dataDir + " was already recovered from this backup, as cluster " + newId + ": nothing changed";
+        }
+        DataDirectory.requireNoOtherOwner(dataDir, cluster.id(), config.node().id());
+        if (!allowOldCluster) {
+            BackupRestore.requireOldClusterStopped(backup, config, progress);
+        }
+        ClusterRecovery recovery = new ClusterRecovery();
+        String summary = BackupRestore.write(config, newId, backup, recovery::moveAside, progress);
+        return recovery.aside == null ? summary : "moved the former data to " + recovery.aside + "; " + summary;
+    }
+
+    /**
+     * Moves the previous data into a subdirectory, because the data directory may be a mount point. Marker files prevent a node from
+     * starting in between.
+     */
+    private void moveAside(Path root) throws IOException {
+        Path moving = Files.createDirectories(root.resolve(DataDirectory.RECOVERY_STAGING));
+        DataDirectory.fsync(root);
+        for (Path file : DataDirectory.managedFiles(root)) {
+            Files.move(file, moving.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        }
+        DataDirectory.fsync(moving);
+        DataDirectory.markUnfinished(root);
+        List<Path> moved = DataDirectory.managedFiles(moving);
+        if (moved.isEmpty()) {
+            Files.delete(moving);
+        } else {
+            int number = 1;
+            while (Files.exists(root.resolve("before-recovery-" + number))) {
+                number++;
+            }
+            aside = Files.move(moving, root.resolve("before-recovery-" + number), StandardCopyOption.ATOMIC_MOVE);
+        }
+        DataDirectory.fsync(root);
+    }
+
+    /** Assigns a data directory without a log to the recovered cluster that its node has discovered at the configured addresses. */
+    public static void adopt(NodeConfig config, String recoveredId) throws StartException {
+        Path dataDir = config.node().dataDir();
+        try {
+            DataDirectory.open(dataDir, recoveredId, config.node().id(), ClusterRecovery::deleteIdentity)
+                    .close();
+        } catch (IOException e) {
+            throw new StartException(
+                    ExitCode.DATA_DIRECTORY, "node.data-dir: " + dataDir + " cannot be unlocked: " + e, e);
+        }
+    }
+
+    private static void deleteIdentity(Path root) throws IOException {
+        if (Files.notExists(root.resolve("raft"))) {
+            NodeIdentityFile.in(root).delete();
+        }
+    }
+}

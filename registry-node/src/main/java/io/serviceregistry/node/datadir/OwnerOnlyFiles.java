@@ -1,0 +1,68 @@
+package io.serviceregistry.node.datadir;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Restricts file permissions to the owner, on file systems with POSIX permissions. Ratis creates its files according to the umask, which
+ * Java cannot set. The start script and the systemd unit set it, and the data directory itself is always restricted.
+ */
+final class OwnerOnlyFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnerOnlyFiles.class);
+    private static final String FILE = "rw-------";
+    private static final String DIRECTORY = "rwx------";
+
+    private OwnerOnlyFiles() {}
+
+    /** Restricts a directory or a regular file to its owner. Devices and pipes are left unchanged. */
+    static void restrict(Path path) throws IOException {
+        if (isPosix(path) && (Files.isDirectory(path) || Files.isRegularFile(path))) {
+            Files.setPosixFilePermissions(
+                    path, PosixFilePermissions.fromString(Files.isDirectory(path) ? DIRECTORY : FILE));
+        }
+    }
+
+    /**
+     * Restricts a directory tree to its owner, without following links. Only logs failures: a file of another user must not prevent
+     * startup.
+     */
+    static void restrictTree(Path tree) {
+        try (Stream<Path> paths = Files.walk(tree)) {
+            for (Path path : paths.filter(each -> !Files.isSymbolicLink(each)).toList()) {
+                tryRestrict(path);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("Failed to restrict the file permissions of {}: {}", tree, e.toString());
+        }
+    }
+
+    /** Opens a file for overwriting. A new file is created with owner-only permissions, so other users can never read it. */
+    static OutputStream newOutputStream(Path file) throws IOException {
+        if (isPosix(file) && Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE)));
+        } else if (Files.isRegularFile(file)) {
+            tryRestrict(file);
+        }
+        return Files.newOutputStream(file);
+    }
+
+    private static void tryRestrict(Path path) {
+        try {
+            restrict(path);
+        } catch (IOException e) {
+            LOG.warn("Failed to restrict the file permissions of {}: {}", path, e.toString());
+        }
+    }
+
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+}

@@ -1,0 +1,89 @@
+package io.serviceregistry.node.datadir;
+
+import io.serviceregistry.node.codec.CorruptSnapshotException;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.fault.ExitCode;
+import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.raft.storage.DamagedLogException;
+import io.serviceregistry.node.replication.UnsupportedFeatureLevelException;
+import org.jspecify.annotations.Nullable;
+
+/** Converts exceptions thrown during startup into one-line, actionable error messages. */
+public final class StartFailureMapper {
+    private StartFailureMapper() {}
+
+    /** Returns an exception with the exit code and the operator-facing message for a startup failure. */
+    public static StartException explain(NodeConfig config, Throwable failure) {
+        if (isPortInUse(failure)) {
+            return new StartException(
+                    ExitCode.PORT_BUSY,
+                    "raft address of " + config.node().id() + ": "
+                            + config.self().raft() + " (expected: a free port; another process listens there)",
+                    failure);
+        }
+        CorruptSnapshotException snapshot = find(failure, CorruptSnapshotException.class);
+        if (snapshot != null) {
+            return new StartException(
+                    ExitCode.DATA_DIRECTORY,
+                    "node.data-dir: " + config.node().dataDir() + " holds a damaged snapshot: "
+                            + oneLine(String.valueOf(snapshot.getMessage())),
+                    failure);
+        }
+        UnsupportedFeatureLevelException level = find(failure, UnsupportedFeatureLevelException.class);
+        if (level != null) {
+            return new StartException(
+                    ExitCode.NEWER_LEVEL,
+                    "node.data-dir: " + config.node().dataDir() + ": " + level.getMessage(),
+                    failure);
+        }
+        DamagedLogException log = find(failure, DamagedLogException.class);
+        if (log != null) {
+            return new StartException(
+                    ExitCode.DATA_DIRECTORY,
+                    "node.data-dir: " + config.node().dataDir() + " holds a damaged log: "
+                            + oneLine(String.valueOf(log.getMessage())) + recovery(config),
+                    failure);
+        }
+        return new StartException(
+                ExitCode.START_FAILED,
+                "the node cannot start: " + oneLine(root(failure).toString()),
+                failure);
+    }
+
+    private static String recovery(NodeConfig config) {
+        return ". If the other members are a majority, move the directory aside, start this node, and run: registryctl"
+                + " members replace " + config.node().id() + ". Otherwise keep the directory and run: registry-node"
+                + " --config FILE --salvage BACKUP";
+    }
+
+    /** Detects a busy port by the message text, because the native transport throws its own exception class. */
+    private static boolean isPortInUse(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (String.valueOf(cause.getMessage()).contains("Address already in use")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static <T extends Throwable> @Nullable T find(Throwable failure, Class<T> type) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (type.isInstance(cause)) {
+                return type.cast(cause);
+            }
+        }
+        return null;
+    }
+
+    private static Throwable root(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    private static String oneLine(String message) {
+        return message.replaceAll("\\s+", " ");
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * Code that the protocol servers share: the server lifecycle, the mapping of exceptions to API errors, Protobuf mappers, and caches of
- * encoded instances.
- */
-@NullMarked
-package io.serviceregistry.node.door;
-
-import org.jspecify.annotations.NullMarked;

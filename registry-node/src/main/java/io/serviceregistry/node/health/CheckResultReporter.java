@@ -1,0 +1,80 @@
+package io.serviceregistry.node.health;
+
+import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.replication.write.CommandSubmitter;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Writes the results of this node's health checks to the Raft log, and has other nodes confirm failures. Confined to the health check
+ * thread.
+ */
+final class CheckResultReporter implements CheckStatusReconciler.ClusterAccess {
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
+    /**
+     * Registry time after which a report is discarded, so that one delayed in a paused node cannot overwrite the result of the check's next
+     * owner.
+     */
+    private static final Duration STALE_AFTER = WRITE_TIMEOUT.multipliedBy(2);
+
+    private final ViewPublisher views;
+    private final CommandSubmitter writes;
+    private final PeerCheckers peerCheckers;
+    private final Executor thread;
+    private final Set<CheckStatusReconciler> toRetry = new LinkedHashSet<>();
+
+    CheckResultReporter(ViewPublisher views, CommandSubmitter writes, PeerCheckers peerCheckers, Executor thread) {
+        this.views = views;
+        this.writes = writes;
+        this.peerCheckers = peerCheckers;
+        this.thread = thread;
+    }
+
+    void tick() {
+        List<CheckStatusReconciler> due = List.copyOf(toRetry);
+        toRetry.clear();
+        due.forEach(CheckStatusReconciler::reconcile);
+    }
+
+    @Override
+    public Optional<ProbeResult> findReplicated(HealthCheckDefinition check) {
+        return check.findReplicated(views.current());
+    }
+
+    @Override
+    public CompletableFuture<ProbeResult> confirm(HealthCheckDefinition check, ProbeResult own, boolean urgent) {
+        return peerCheckers.confirm(check, own, urgent);
+    }
+
+    @Override
+    public CompletableFuture<?> report(HealthCheckDefinition check, ProbeResult checkResult) {
+        long notAfterMillis = views.current().image().timeMillis() + STALE_AFTER.toMillis();
+        return writes.submit(
+                        WritePriority.REGISTRATION,
+                        new LoggedCommand(null, notAfterMillis, check.report(checkResult)),
+                        WRITE_TIMEOUT)
+                .whenCompleteAsync(
+                        (result, failure) -> {
+                            if (result != null && result.outcome() instanceof CommandOutcome.Rejected rejected) {
+                                throw new CommandRejectedException(
+                                        result.position(), rejected.reason(), rejected.detail());
+                            }
+                        },
+                        thread);
+    }
+
+    @Override
+    public void retryLater(CheckStatusReconciler check) {
+        toRetry.add(check);
+    }
+}

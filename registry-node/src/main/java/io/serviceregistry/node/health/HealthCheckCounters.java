@@ -1,0 +1,39 @@
+package io.serviceregistry.node.health;
+
+import io.serviceregistry.node.core.model.CheckStatus;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The counters behind this node's health check metrics. Thread-safe. */
+public final class HealthCheckCounters {
+    /** The outcome of requesting a second node to confirm a failed health check. */
+    public enum ConfirmationResult {
+        CONFIRMED,
+        OVERRULED,
+        UNANSWERED
+    }
+
+    private final Map<CheckStatus, LongAdder> checks = new ConcurrentHashMap<>();
+    private final Map<ConfirmationResult, LongAdder> confirmations = new ConcurrentHashMap<>();
+    private final LongAdder owned = new LongAdder();
+    private final LongAdder probes = new LongAdder();
+
+    /** Returns the counter of health checks with a status in the whole catalog, regardless of which node runs them. */
+    public LongAdder checks(CheckStatus status) {
+        return checks.computeIfAbsent(status, first -> new LongAdder());
+    }
+
+    public LongAdder confirmations(ConfirmationResult opinion) {
+        return confirmations.computeIfAbsent(opinion, first -> new LongAdder());
+    }
+
+    public LongAdder owned() {
+        return owned;
+    }
+
+    /** Returns the counter of probes started on this node, for its own checks or to confirm another node's result. */
+    public LongAdder probes() {
+        return probes;
+    }
+}

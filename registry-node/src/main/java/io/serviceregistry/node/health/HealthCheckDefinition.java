@@ -1,0 +1,93 @@
+package io.serviceregistry.node.health;
+
+import io.serviceregistry.checks.HealthCheckEngine;
+import io.serviceregistry.checks.HealthProber;
+import io.serviceregistry.checks.HttpProbeSpec;
+import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.checks.ProbeSchedule;
+import io.serviceregistry.checks.ProbeStatus;
+import io.serviceregistry.checks.ProbeTarget;
+import io.serviceregistry.node.api.validation.ParsedEndpoint;
+import io.serviceregistry.node.core.command.ReportCheck;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The definition of a health check that has a probe, without its result. The check keeps running as long as its definition stays equal.
+ *
+ * @param uri the address of the probed endpoint; empty if the instance no longer has that endpoint
+ */
+record HealthCheckDefinition(InstanceKey key, long leaseId, String name, ProbeSpec probe, String uri) {
+    private static final Set<String> TLS_SCHEMES = Set.of("https", "grpcs", "wss");
+
+    /** Returns the health checks of an instance that have a probe. */
+    static List<HealthCheckDefinition> of(Instance instance) {
+        List<HealthCheckDefinition> probed = new ArrayList<>();
+        for (HealthCheck check : instance.spec().checks()) {
+            ProbeSpec probe = check.probe();
+            if (probe != null) {
+                String uri = probe.findTarget(instance.spec().endpoints())
+                        .map(Endpoint::uri)
+                        .orElse("");
+                probed.add(new HealthCheckDefinition(instance.key(), instance.leaseId(), check.name(), probe, uri));
+            }
+        }
+        return probed;
+    }
+
+    /** Returns a hash that identifies this health check in requests to other nodes. */
+    long fingerprint() {
+        return new Fingerprint(0).add(leaseId).add(name).add(probe).add(uri).value();
+    }
+
+    ProbeSchedule schedule() {
+        return new ProbeSchedule(
+                Duration.ofMillis(probe.intervalMillis()),
+                Duration.ofMillis(probe.timeoutMillis()),
+                probe.successes(),
+                probe.failures());
+    }
+
+    HealthProber prober(HealthCheckEngine engine) {
+        if (uri.isEmpty()) {
+            return () -> CompletableFuture.completedFuture(ProbeResult.critical("the instance has no such endpoint"));
+        }
+        ParsedEndpoint endpoint = ParsedEndpoint.of(uri);
+        ProbeTarget target = new ProbeTarget(
+                endpoint.host(), endpoint.port(), TLS_SCHEMES.contains(endpoint.scheme()), probe.skipVerify());
+        return switch (probe.kind()) {
+            case TCP -> engine.tcp(target);
+            case HTTP ->
+                engine.http(
+                        target,
+                        new HttpProbeSpec(
+                                probe.method(), probe.path(), probe.headers(), probe.statuses(), probe.bodyContains()));
+            case GRPC -> engine.grpc(target, probe.path(), probe.headers());
+        };
+    }
+
+    /** Returns the replicated result of this health check, or empty if the check no longer exists. */
+    Optional<ProbeResult> findReplicated(CatalogView view) {
+        return view.find(key)
+                .flatMap(found -> found.instance().spec().findCheck(name))
+                .map(check -> new ProbeResult(ProbeStatus.valueOf(check.status().name()), check.output()));
+    }
+
+    /** Returns the command that reports a check result. It takes effect only if the lease and probe are unchanged. */
+    ReportCheck report(ProbeResult result) {
+        return new ReportCheck(
+                key, leaseId, name, CheckStatus.valueOf(result.health().name()), result.output(), probe);
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The endpoints for Prometheus: the node's metrics and HTTP service discovery. Responses are rendered on one dedicated thread with a
- * bounded queue, so that scrapers cannot delay service lookups.
- */
-@NullMarked
-package io.serviceregistry.node.http.prometheus;
-
-import org.jspecify.annotations.NullMarked;

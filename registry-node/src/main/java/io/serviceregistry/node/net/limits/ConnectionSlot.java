@@ -1,0 +1,127 @@
+package io.serviceregistry.node.net.limits;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The slot of one connection in its {@link ConnectionQuota}. Confined to the event loop of the connection, except for {@link #findRejection},
+ * {@link #reserve} and {@link #release}.
+ */
+public final class ConnectionSlot {
+    /** Number of open calls on the connection, maintained by the {@link ResponseMemoryPool}. */
+    final AtomicInteger calls = new AtomicInteger();
+
+    private final ConnectionQuota quota;
+    private final InetAddress address;
+    private final CompletableFuture<Boolean> evicted = new CompletableFuture<>();
+    private final AtomicLong requestBytes = new AtomicLong();
+    private volatile @Nullable String rejection;
+    private @Nullable Future<?> handshakeTimer;
+    private boolean handshakeCompleted;
+
+    ConnectionSlot(ConnectionQuota quota, InetAddress address) {
+        this.quota = quota;
+        this.address = address;
+    }
+
+    public PortLimits limits() {
+        return quota.limits();
+    }
+
+    /**
+     * Starts the handshake timeout once the connection has an event loop. {@code close} runs on that event loop if the connection is
+     * evicted.
+     */
+    public void attach(ScheduledExecutorService eventLoop, Runnable close) {
+        var unused = evicted.thenRunAsync(close, eventLoop);
+        Duration time = limits().handshakeTime();
+        handshakeTimer = eventLoop.schedule(
+                () -> quota.evict(
+                        this,
+                        PortLimitKind.HANDSHAKE_TIME,
+                        "handshake not completed within " + time.toSeconds() + " s"),
+                time.toNanos(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    /** Records that the client has completed the protocol handshake. Only the first call has an effect. */
+    public void handshakeCompleted(boolean encrypted) {
+        if (!handshakeCompleted) {
+            handshakeCompleted = true;
+            quota.onHandshakeComplete(this, encrypted);
+        }
+    }
+
+    /**
+     * Returns the reason why calls on this connection are rejected, or empty if they are served. First admits a rejected connection if a
+     * slot has become free.
+     */
+    public Optional<String> findRejection() {
+        if (rejection != null) {
+            quota.admitIfPossible(this);
+        }
+        return Optional.ofNullable(rejection);
+    }
+
+    /**
+     * Counts received request bytes, and returns false if the request must be rejected for lack of memory. In both cases the bytes stay
+     * counted until they are released.
+     */
+    public boolean reserve(long bytes) {
+        boolean fits = quota.addRequestBytes(bytes, requestBytes.addAndGet(bytes));
+        if (!fits) {
+            recordRejection(
+                    PortLimitKind.REQUEST_MEMORY,
+                    "buffered requests exceed the memory limit of " + limits().requestMemoryBytes() + " bytes");
+        }
+        return fits;
+    }
+
+    public void release(long bytes) {
+        if (bytes > 0) {
+            quota.addRequestBytes(-bytes, requestBytes.addAndGet(-bytes));
+        }
+    }
+
+    /** Counts and logs that the connection has exceeded a limit, such as one that the transport enforces. */
+    public void recordRejection(PortLimitKind limit, String reason) {
+        quota.rejections().record(limit, address, reason);
+    }
+
+    /** Frees the slot after the socket has been closed. */
+    public void onClosed() {
+        if (handshakeTimer != null) {
+            handshakeTimer.cancel(false);
+        }
+        quota.onClosed(this);
+    }
+
+    InetAddress address() {
+        return address;
+    }
+
+    /** Marks the connection as rejected, unless it already is. The caller must hold the lock of the quota. */
+    void reject(PortLimitKind limit, String reason) {
+        if (rejection == null) {
+            rejection = reason;
+            recordRejection(limit, reason);
+        }
+    }
+
+    /** Clears the rejection of the connection. The caller must hold the lock of the quota. */
+    void admit() {
+        rejection = null;
+    }
+
+    void evict() {
+        evicted.complete(true);
+    }
+}

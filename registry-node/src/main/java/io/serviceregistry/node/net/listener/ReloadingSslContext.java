@@ -1,0 +1,86 @@
+package io.serviceregistry.node.net.listener;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.serviceregistry.node.net.tls.NodeTls;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSessionContext;
+
+/**
+ * A Netty {@code SslContext} that uses the current certificates for each new connection. gRPC accepts a context only once, but requests a
+ * new engine from it for every connection.
+ */
+public final class ReloadingSslContext extends SslContext {
+    private final Supplier<SslContext> current;
+
+    private ReloadingSslContext(
+            Supplier<SSLContext> material, boolean client, ClientAuth certificate, String... protocols) {
+        this.current = () -> new JdkSslContext(
+                material.get(),
+                client,
+                Http2SecurityUtil.CIPHERS,
+                SupportedCipherSuiteFilter.INSTANCE,
+                new ApplicationProtocolConfig(
+                        ApplicationProtocolConfig.Protocol.ALPN,
+                        ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                        ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                        protocols),
+                certificate,
+                NodeTls.VERSIONS.toArray(String[]::new),
+                false);
+    }
+
+    /** Returns a server context for clients, whose certificates are optional. {@code protocols} are ALPN names in order of preference. */
+    public static SslContext forClients(NodeTls tls, String... protocols) {
+        return new ReloadingSslContext(tls::forClients, false, ClientAuth.OPTIONAL, protocols);
+    }
+
+    /** Returns a server context that accepts only the nodes of this cluster (mTLS). */
+    public static SslContext forNodes(NodeTls tls) {
+        return new ReloadingSslContext(tls::forNodes, false, ClientAuth.REQUIRE, "h2");
+    }
+
+    /** Returns a client context for connections to other nodes. The channel's authority must be the id of the expected node. */
+    public static SslContext toNodes(NodeTls tls) {
+        return new ReloadingSslContext(tls::forNodes, true, ClientAuth.NONE, "h2");
+    }
+
+    @Override
+    public boolean isClient() {
+        return current.get().isClient();
+    }
+
+    @Override
+    public List<String> cipherSuites() {
+        return current.get().cipherSuites();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // deprecated but abstract, and gRPC checks it for "h2"
+    public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
+        return current.get().applicationProtocolNegotiator();
+    }
+
+    @Override
+    public SSLSessionContext sessionContext() {
+        return current.get().sessionContext();
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator alloc) {
+        return current.get().newEngine(alloc);
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator alloc, String host, int port) {
+        return current.get().newEngine(alloc, host, port);
+    }
+}

@@ -1,0 +1,76 @@
+package io.serviceregistry.node.net.listener;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.net.tls.TlsHandshakeMonitor;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects TLS or plaintext from the first byte of a connection, so that one port can serve both. Closes a plaintext connection if
+ * {@code tls.mode} does not allow it.
+ */
+public abstract class TlsDetectionHandler extends ChannelInboundHandlerAdapter {
+    private final TlsHandshakeMonitor handshakes;
+    private final Duration grace;
+
+    protected TlsDetectionHandler(NodeTls tls) {
+        this.handshakes = tls.handshakes();
+        this.grace = tls.connectionGrace();
+    }
+
+    /**
+     * Adds the handlers that process the connection from its first byte, after this handler. They must include an {@link SslHandler} if the
+     * connection is encrypted.
+     */
+    protected abstract void addProtocolHandlers(ChannelHandlerContext ctx, boolean encrypted);
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        boolean encrypted = bytes.getByte(bytes.readerIndex()) == TlsHandshakeMonitor.TLS_HANDSHAKE_BYTE;
+        String connection =
+                "from " + ctx.channel().remoteAddress() + " to " + ctx.channel().localAddress();
+        if (!encrypted && !handshakes.admitPlaintext(connection)) {
+            bytes.release();
+            var unused = ctx.close();
+            return;
+        }
+        addProtocolHandlers(ctx, encrypted);
+        if (encrypted) {
+            SslHandler tls = ctx.pipeline().get(SslHandler.class);
+            tls.handshakeFuture().addListener(handshake -> {
+                if (handshake.isSuccess()) {
+                    handshakes
+                            .findLifetime(tls.engine().getSession())
+                            .ifPresent(time -> closeAfter(ctx.channel(), time));
+                } else {
+                    handshakes.failed(connection, handshake.cause());
+                }
+            });
+        }
+        ctx.pipeline().remove(this);
+        ctx.fireChannelRead(bytes);
+    }
+
+    /**
+     * Closes the connection gracefully after the given time, so that HTTP/2 sends GOAWAY and lets calls finish, and forcibly after the
+     * grace period. gRPC and Armeria would otherwise wait forever for a long-lived call, and gRPC no longer enforces the maximum connection
+     * age once it has sent GOAWAY.
+     */
+    private void closeAfter(Channel channel, Duration time) {
+        runAfter(channel, time, () -> {
+            var unused = channel.close();
+        });
+        runAfter(channel, time.plus(grace), () -> channel.unsafe().close(channel.voidPromise()));
+    }
+
+    private static void runAfter(Channel channel, Duration time, Runnable close) {
+        var end = channel.eventLoop().schedule(close, time.toMillis(), TimeUnit.MILLISECONDS);
+        channel.closeFuture().addListener(closed -> end.cancel(false));
+    }
+}

@@ -1,0 +1,50 @@
+package io.serviceregistry.node.net.tls;
+
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Maps between node ids and certificates. The certificate of a node has exactly one URI, {@code spiffe://CLUSTER/node/NODE}. A URI cannot
+ * be mistaken for the host name of a workload, so the same CA may issue certificates for both.
+ */
+record NodeCertificateNames(String clusterId) {
+    /** The type number of a URI in the subject alternative names (RFC 5280, 4.2.1.6). */
+    private static final Integer URI_NAME = 6;
+
+    String uriOf(String nodeId) {
+        return "spiffe://" + clusterId + "/node/" + nodeId;
+    }
+
+    Optional<String> findNode(X509Certificate certificate) {
+        List<String> uris = uris(certificate);
+        String prefix = uriOf("");
+        return uris.size() == 1 && uris.get(0).startsWith(prefix)
+                ? Optional.of(uris.get(0).substring(prefix.length())).filter(ClusterConfig::isValidId)
+                : Optional.empty();
+    }
+
+    /** Returns the URI of a certificate for use in an error message, or the number of URIs if there is not exactly one. */
+    static String describe(X509Certificate certificate) {
+        List<String> uris = uris(certificate);
+        return uris.size() == 1 ? MessageEscaper.quote(uris.get(0)) : uris.size() + " URIs";
+    }
+
+    static List<String> uris(X509Certificate certificate) {
+        try {
+            return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .filter(name -> URI_NAME.equals(name.get(0)))
+                    .map(name -> String.valueOf(name.get(1)))
+                    .toList();
+        } catch (CertificateParsingException | RuntimeException e) {
+            // The JDK throws a RuntimeException for an IP address that it cannot format.
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.serviceregistry.node.peer;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.NodeAddresses;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.membership.address.AddressEntry;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Converts address book entries to and from the peer schema, which has a field {@code <port>_address} for each type of port. */
+final class AddressEntryMapper {
+    private AddressEntryMapper() {}
+
+    static List<io.serviceregistry.proto.peer.v1.AddressEntry> toSchema(Collection<AddressEntry> entries) {
+        return entries.stream().map(AddressEntryMapper::toSchema).toList();
+    }
+
+    private static io.serviceregistry.proto.peer.v1.AddressEntry toSchema(AddressEntry entry) {
+        var built = io.serviceregistry.proto.peer.v1.AddressEntry.newBuilder()
+                .setNodeId(entry.nodeId())
+                .setGeneration(entry.generation());
+        entry.addresses().byPort().forEach((port, address) -> built.setField(field(port), address.toString()));
+        return built.build();
+    }
+
+    /** Converts received address entries, and skips invalid ones. */
+    static List<AddressEntry> fromSchema(List<io.serviceregistry.proto.peer.v1.AddressEntry> entries) {
+        return entries.stream()
+                .map(AddressEntryMapper::fromSchema)
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    private static Optional<AddressEntry> fromSchema(io.serviceregistry.proto.peer.v1.AddressEntry entry) {
+        try {
+            NodeAddresses addresses = NodeAddresses.parse(port -> (String) entry.getField(field(port)));
+            return ClusterConfig.isValidId(entry.getNodeId()) && entry.getGeneration() > 0 && addresses.isComplete()
+                    ? Optional.of(new AddressEntry(entry.getNodeId(), entry.getGeneration(), addresses))
+                    : Optional.empty();
+        } catch (ConfigException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static FieldDescriptor field(PortType port) {
+        return io.serviceregistry.proto.peer.v1.AddressEntry.getDescriptor().findFieldByName(port.key() + "_address");
+    }
+}

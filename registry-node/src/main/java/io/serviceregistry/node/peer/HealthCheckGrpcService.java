@@ -1,0 +1,68 @@
+package io.serviceregistry.node.peer;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.health.HealthCheckCoordinator;
+import io.serviceregistry.proto.peer.v1.CheckerServiceGrpc;
+import io.serviceregistry.proto.peer.v1.PulseRequest;
+import io.serviceregistry.proto.peer.v1.PulseResponse;
+import io.serviceregistry.proto.peer.v1.SecondOpinionRequest;
+import io.serviceregistry.proto.peer.v1.SecondOpinionResponse;
+import io.serviceregistry.proto.v1.CheckStatus;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The gRPC service through which other nodes poll whether this node runs health checks, and request confirmation of a failed check. */
+public final class HealthCheckGrpcService extends CheckerServiceGrpc.CheckerServiceImplBase {
+    private final ClusterTopology cluster;
+    private final HealthCheckCoordinator checks;
+
+    public HealthCheckGrpcService(ClusterTopology cluster, HealthCheckCoordinator checks) {
+        this.cluster = cluster;
+        this.checks = checks;
+    }
+
+    @Override
+    public void pulse(PulseRequest request, StreamObserver<PulseResponse> observer) {
+        if (!PeerGrpcService.rejectIfOtherCluster(cluster, request.getOrigin(), observer)) {
+            respond(
+                    observer,
+                    checks.checkerStatus(),
+                    pulse -> PulseResponse.newBuilder()
+                            .setServing(pulse.serving())
+                            .setZone(pulse.zone())
+                            .addAllAddresses(pulse.addresses())
+                            .build());
+        }
+    }
+
+    @Override
+    public void secondOpinion(SecondOpinionRequest request, StreamObserver<SecondOpinionResponse> observer) {
+        if (!PeerGrpcService.rejectIfOtherCluster(cluster, request.getOrigin(), observer)) {
+            var named = request.getKey();
+            InstanceKey key = InstanceKey.of(named.getNamespace(), named.getService(), named.getInstanceId());
+            respond(
+                    observer,
+                    checks.confirm(key, request.getCheck()),
+                    found -> SecondOpinionResponse.newBuilder()
+                            .setStatus(CheckStatus.valueOf("CHECK_STATUS_" + found.health()))
+                            .setOutput(found.output())
+                            .build());
+        }
+    }
+
+    private static <T, R> void respond(StreamObserver<R> observer, CompletableFuture<T> work, Function<T, R> toSchema) {
+        ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> work.cancel(false));
+        var unused = work.whenComplete((result, failure) -> {
+            if (failure == null) {
+                observer.onNext(toSchema.apply(result));
+                observer.onCompleted();
+            } else {
+                observer.onError(Status.UNAVAILABLE.asRuntimeException());
+            }
+        });
+    }
+}

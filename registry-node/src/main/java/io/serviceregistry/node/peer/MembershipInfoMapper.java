@@ -1,0 +1,41 @@
+package io.serviceregistry.node.peer;
+
+import io.serviceregistry.node.membership.MembershipInfo;
+import io.serviceregistry.node.membership.MembershipRecord;
+import io.serviceregistry.node.membership.NodePhase;
+import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
+import io.serviceregistry.proto.peer.v1.MembershipPhase;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Converts a node's identity and membership state to and from the peer schema. */
+final class MembershipInfoMapper {
+    private static final String PREFIX = "MEMBERSHIP_PHASE_";
+    private static final Map<NodePhase, MembershipPhase> TO_SCHEMA =
+            ProtoEnumMapper.toSchema(NodePhase.class, MembershipPhase.class, PREFIX);
+    private static final Map<MembershipPhase, NodePhase> FROM_SCHEMA =
+            ProtoEnumMapper.fromSchema(NodePhase.class, MembershipPhase.class, PREFIX);
+
+    private MembershipInfoMapper() {}
+
+    static io.serviceregistry.proto.peer.v1.Standing toSchema(MembershipInfo info) {
+        return io.serviceregistry.proto.peer.v1.Standing.newBuilder()
+                .setNodeId(info.nodeId())
+                .setIncarnation(info.record().incarnation())
+                .setPhase(ProtoEnumMapper.of(TO_SCHEMA, info.record().phase()))
+                .putAllFounders(info.record().bootstrapNodes())
+                .addAllConfigured(info.configured())
+                .setRestored(info.record().restored())
+                .build();
+    }
+
+    /** Converts a received membership state. Throws if this version does not support its phase, since no decision may be based on it. */
+    static MembershipInfo fromSchema(io.serviceregistry.proto.peer.v1.Standing info) {
+        NodePhase phase = ProtoEnumMapper.of(FROM_SCHEMA, info.getPhase());
+        return MembershipInfo.of(
+                info.getNodeId(),
+                info.getConfiguredList(),
+                new MembershipRecord(
+                        info.getIncarnation(), phase, new TreeMap<>(info.getFoundersMap()), info.getRestored()));
+    }
+}

@@ -1,0 +1,356 @@
+package io.serviceregistry.node.protocol.common;
+
+import com.google.rpc.Code;
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.BackupRejectedException;
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.error.NoSuchMemberException;
+import io.serviceregistry.node.api.error.NotFreshEnoughException;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.error.RevisionInFutureException;
+import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.view.NoSuchInstanceException;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.auth.RateLimitExceededException;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.net.limits.ResponseMemoryException;
+import io.serviceregistry.node.replication.IndeterminateOutcomeException;
+import io.serviceregistry.node.replication.MembershipRejectedException;
+import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.replication.NotProposedException;
+import io.serviceregistry.node.watch.TooManyWatchesException;
+import io.serviceregistry.node.watch.WatchTooSlowException;
+import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Maps exceptions to the errors that clients receive, for all protocols.
+ *
+ * <p>Every error has a stable reason name, and a retry delay if a later retry may succeed. The error of a write also reports whether the
+ * write was not applied or its outcome is unknown.
+ */
+public final class ApiErrors {
+    public static final String DOMAIN = "registry";
+    public static final String OUTCOME = "outcome";
+    public static final String NOT_APPLIED = "not_applied";
+    public static final String INDETERMINATE = "indeterminate";
+
+    private static final String PREFIX = "ERROR_REASON_";
+    public static final int NO_RETRY = -1;
+
+    /** Whether a call only reads or may change the state. */
+    public enum CallKind {
+        READ,
+        WRITE
+    }
+
+    /** The reason, message and metadata of an error, as sent to the client. */
+    public record ErrorDetails(ErrorReason reason, String message, Map<String, String> metadata) {}
+
+    /**
+     * The gRPC status code of an error reason, whether it leaves the outcome of a write unknown, and the suggested retry delay or
+     * {@link #NO_RETRY}.
+     */
+    public record StatusMapping(Code code, boolean indeterminate, int retryMillis) {}
+
+    private ApiErrors() {}
+
+    /** Returns the name of an error reason as clients see it, without the enum prefix. */
+    public static String name(ErrorReason reason) {
+        return reason.name().substring(PREFIX.length());
+    }
+
+    /** Returns the exception without any {@code CompletionException} or {@code ExecutionException} wrappers. */
+    public static Throwable cause(Throwable thrown) {
+        Throwable cause = thrown;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    public static ErrorDetails describe(Throwable thrown) {
+        Throwable cause = cause(thrown);
+        if (cause instanceof CommandRejectedException rejected) {
+            return new ErrorDetails(reason(rejected.reason()), message(rejected), metadata(rejected));
+        }
+        if (cause instanceof NotProposedException notProposed) {
+            return notProposed(notProposed.reason());
+        }
+        if (cause instanceof FieldValidationException invalid) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_INVALID_FIELD,
+                    String.valueOf(invalid.getMessage()),
+                    Map.of("field", invalid.field(), "value", invalid.value(), "rule", invalid.rule()));
+        }
+        if (cause instanceof AuthorizationException denied) {
+            return new ErrorDetails(
+                    ErrorReason.valueOf(PREFIX + denied.reason()),
+                    String.valueOf(denied.getMessage()),
+                    Map.of("caller", denied.caller(), "missing", denied.missing()));
+        }
+        if (cause instanceof RateLimitExceededException over) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_OVERLOADED,
+                    String.valueOf(over.getMessage()),
+                    Map.of("limit", Integer.toString(over.limit())));
+        }
+        if (cause instanceof TooManyWaitingReadsException tooMany) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_OVERLOADED,
+                    String.valueOf(tooMany.getMessage()),
+                    Map.of("limit", Integer.toString(tooMany.limit())));
+        }
+        if (cause instanceof ResponseMemoryException tooMany) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_OVERLOADED,
+                    String.valueOf(tooMany.getMessage()),
+                    Map.of("limit", Long.toString(tooMany.limit())));
+        }
+        if (cause instanceof TooManyWatchesException tooMany) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_TOO_MANY_WATCHES,
+                    String.valueOf(tooMany.getMessage()),
+                    Map.of("limit", Integer.toString(tooMany.limit())));
+        }
+        if (cause instanceof WatchTooSlowException tooSlow) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_WATCH_TOO_SLOW,
+                    String.valueOf(tooSlow.getMessage()),
+                    Map.of("resume_revision", Long.toString(tooSlow.resumeRevision())));
+        }
+        if (cause instanceof FeatureLevelRequiredException tooLow) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_FEATURE_LEVEL_TOO_LOW,
+                    String.valueOf(tooLow.getMessage()),
+                    Map.of(
+                            "required_level", Integer.toString(tooLow.required()),
+                            "feature_level", Integer.toString(tooLow.present())));
+        }
+        if (cause instanceof RevisionInFutureException future) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_REVISION_IN_FUTURE,
+                    String.valueOf(future.getMessage()),
+                    Map.of("limit", Long.toString(future.latest())));
+        }
+        if (cause instanceof NoSuchInstanceException absent) {
+            return new ErrorDetails(
+                    ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND,
+                    message(cause),
+                    absent.from().map(ApiErrors::metadata).orElse(Map.of()));
+        }
+        boolean staleOnly = cause instanceof NotServingException notServing
+                && notServing.reason() == NotServingException.Reason.STALE_READS_ONLY;
+        return new ErrorDetails(
+                plainReason(cause), message(cause), staleOnly ? Map.of("stale_reads", "true") : Map.of());
+    }
+
+    /** Returns error metadata that identifies the state that was read, like the header of a successful response. */
+    private static Map<String, String> metadata(ReadView from) {
+        Map<String, String> metadata = new LinkedHashMap<>();
+        metadata.put("revision", Long.toString(from.state().revision()));
+        metadata.put("log_index", Long.toString(from.state().logIndex()));
+        from.ageMillis().ifPresent(age -> metadata.put("age_millis", Long.toString(age)));
+        return metadata;
+    }
+
+    private static ErrorReason plainReason(Throwable cause) {
+        if (cause instanceof NotServingException notServing) {
+            return switch (notServing.reason()) {
+                case NOT_READY, STALE_READS_ONLY, CANNOT_TELL -> ErrorReason.ERROR_REASON_NOT_READY;
+                case STATE_DIVERGED -> ErrorReason.ERROR_REASON_STATE_DIVERGED;
+                case STOPPING -> ErrorReason.ERROR_REASON_STOPPING;
+            };
+        }
+        if (cause instanceof BackupRejectedException) {
+            return ErrorReason.ERROR_REASON_OVERLOADED;
+        }
+        if (cause instanceof IndeterminateOutcomeException) {
+            return ErrorReason.ERROR_REASON_INDETERMINATE;
+        }
+        if (cause instanceof NoQuorumException) {
+            return ErrorReason.ERROR_REASON_NO_QUORUM;
+        }
+        if (cause instanceof NotFreshEnoughException) {
+            return ErrorReason.ERROR_REASON_NOT_FRESH_ENOUGH;
+        }
+        if (cause instanceof NoSuchInstanceException) {
+            return ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND;
+        }
+        if (cause instanceof NoSuchMemberException) {
+            return ErrorReason.ERROR_REASON_MEMBER_NOT_FOUND;
+        }
+        if (cause instanceof MembershipRejectedException) {
+            return ErrorReason.ERROR_REASON_MEMBERSHIP_REFUSED;
+        }
+        if (cause instanceof InvalidPageTokenException) {
+            return ErrorReason.ERROR_REASON_INVALID_PAGE_TOKEN;
+        }
+        return ErrorReason.ERROR_REASON_INTERNAL;
+    }
+
+    private static String message(Throwable cause) {
+        return plainReason(cause) == ErrorReason.ERROR_REASON_INTERNAL
+                ? "internal error; see the node's log for details"
+                : String.valueOf(cause.getMessage());
+    }
+
+    private static ErrorDetails notProposed(NotProposedException.Reason reason) {
+        return switch (reason) {
+            case NO_LEADER ->
+                new ErrorDetails(ErrorReason.ERROR_REASON_NO_LEADER, "no leader could be reached in time", Map.of());
+            case NOT_LEADER ->
+                new ErrorDetails(
+                        ErrorReason.ERROR_REASON_NO_LEADER,
+                        "this node is not the leader: send the request to the leader shown in its status",
+                        Map.of());
+            case OVERLOADED ->
+                new ErrorDetails(
+                        ErrorReason.ERROR_REASON_OVERLOADED,
+                        "a request queue on this node is full; retry later",
+                        Map.of());
+            case DEADLINE_PASSED ->
+                new ErrorDetails(
+                        ErrorReason.ERROR_REASON_DEADLINE_PASSED,
+                        "the deadline passed before the request was written to the log",
+                        Map.of());
+            case STOPPING -> new ErrorDetails(ErrorReason.ERROR_REASON_STOPPING, "the node is stopping", Map.of());
+        };
+    }
+
+    private static ErrorReason reason(RejectionReason rejection) {
+        ErrorReason reason = ErrorReason.forNumber(rejection.number());
+        if (reason == null) {
+            throw new IllegalArgumentException(rejection + " (expected: one that the public schema has)");
+        }
+        return reason;
+    }
+
+    private static String message(CommandRejectedException rejected) {
+        return switch (rejected.reason()) {
+            case INSTANCE_NOT_FOUND -> "no such instance";
+            case INSTANCE_EXISTS -> "the instance already exists, with lease " + rejected.detail();
+            case LEASE_REPLACED -> "a newer registration has replaced the instance: this lease is fenced";
+            case LEASE_UNKNOWN -> "the lease was removed or never granted";
+            case REVISION_MISMATCH -> "the instance is at revision " + rejected.detail();
+            case TOO_MANY_INSTANCES -> "the service has reached its limit of " + rejected.detail() + " instances";
+            case TOO_MANY_REQUESTS_REMEMBERED ->
+                "the deduplication table has reached its limit of " + rejected.detail() + " request ids";
+            case REQUEST_TOO_OLD -> "the request is too old to be deduplicated: it may have been applied";
+            case DEADLINE_PASSED -> "the request reached the log after its deadline";
+            case REQUEST_ID_REUSED -> "the request id was already used for a different request";
+            case REGISTRY_FULL -> "the registry has reached its limit of " + rejected.detail() + " instances";
+            case OVERRIDE_NOT_FOUND -> "there is no such override";
+            case UNAUTHENTICATED -> "the token is wrong, revoked or expired";
+            case PERMISSION_DENIED -> "the caller lacks the required permission";
+            case PERMISSION_CHANGED -> "permissions have changed";
+            case GRANT_NOT_FOUND ->
+                "no such grant or token; operator tokens are defined in the auth.operators file of each node";
+            case TOKEN_EXISTS -> "a token with this name already exists: revoke it, or choose another name";
+            case TOO_MANY_GRANTS -> "the registry has reached its limit of " + rejected.detail() + " grants";
+            case CHECK_NOT_FOUND -> "the instance has no such health check, or the check has a different probe";
+            case PROBE_REFUSED ->
+                "a probe refers to an unknown endpoint, or is new or changed and has " + ProbeSpec.REDACTED
+                        + " as a header value";
+            case SERVICE_NOT_HELD -> "the service is not in self-preservation";
+            case TOO_MANY_OVERRIDES ->
+                "the registry has reached its limit of " + rejected.detail() + " service and zone overrides";
+            case FEATURE_LEVEL_TOO_LOW ->
+                "the request requires feature level " + rejected.detail()
+                        + ", which the cluster has not reached: a member runs an older version";
+        };
+    }
+
+    /**
+     * Returns the error metadata of a rejected command: the details of its reason, and its log position, which lets a recorded history be
+     * checked against the log.
+     */
+    private static Map<String, String> metadata(CommandRejectedException rejected) {
+        Map<String, String> metadata = new LinkedHashMap<>();
+        metadata.put("revision", Long.toString(rejected.position().revision()));
+        metadata.put("log_index", Long.toString(rejected.position().logIndex()));
+        metadata.put("command_index", Integer.toString(rejected.position().commandIndex()));
+        String detail = switch (rejected.reason()) {
+            case INSTANCE_EXISTS, LEASE_REPLACED -> "lease_id";
+            case REVISION_MISMATCH -> "modified_revision";
+            case TOO_MANY_INSTANCES, TOO_MANY_REQUESTS_REMEMBERED, REGISTRY_FULL, TOO_MANY_OVERRIDES, TOO_MANY_GRANTS ->
+                "limit";
+            case FEATURE_LEVEL_TOO_LOW -> "required_level";
+            case DEADLINE_PASSED -> "not_after_millis";
+            case INSTANCE_NOT_FOUND,
+                    LEASE_UNKNOWN,
+                    REQUEST_TOO_OLD,
+                    REQUEST_ID_REUSED,
+                    OVERRIDE_NOT_FOUND,
+                    SERVICE_NOT_HELD,
+                    UNAUTHENTICATED,
+                    PERMISSION_DENIED,
+                    PERMISSION_CHANGED,
+                    GRANT_NOT_FOUND,
+                    CHECK_NOT_FOUND,
+                    PROBE_REFUSED,
+                    TOKEN_EXISTS -> "";
+        };
+        if (!detail.isEmpty()) {
+            metadata.put(detail, Long.toString(rejected.detail()));
+        }
+        return metadata;
+    }
+
+    /** Returns the status code and retry behavior of an error reason. */
+    public static StatusMapping statusMapping(ErrorReason reason) {
+        return switch (reason) {
+            case ERROR_REASON_INVALID_FIELD, ERROR_REASON_REQUEST_ID_REUSED, ERROR_REASON_INVALID_PAGE_TOKEN ->
+                new StatusMapping(Code.INVALID_ARGUMENT, false, NO_RETRY);
+            case ERROR_REASON_INSTANCE_NOT_FOUND,
+                    ERROR_REASON_LEASE_UNKNOWN,
+                    ERROR_REASON_OVERRIDE_NOT_FOUND,
+                    ERROR_REASON_GRANT_NOT_FOUND,
+                    ERROR_REASON_CHECK_NOT_FOUND,
+                    ERROR_REASON_MEMBER_NOT_FOUND -> new StatusMapping(Code.NOT_FOUND, false, NO_RETRY);
+            case ERROR_REASON_UNAUTHENTICATED -> new StatusMapping(Code.UNAUTHENTICATED, false, NO_RETRY);
+            case ERROR_REASON_PERMISSION_DENIED -> new StatusMapping(Code.PERMISSION_DENIED, false, NO_RETRY);
+            // Every client retries on UNAVAILABLE, even if it does not know this reason.
+            case ERROR_REASON_PERMISSION_CHANGED -> new StatusMapping(Code.UNAVAILABLE, false, 500);
+            case ERROR_REASON_INSTANCE_EXISTS, ERROR_REASON_TOKEN_EXISTS ->
+                new StatusMapping(Code.ALREADY_EXISTS, false, NO_RETRY);
+            case ERROR_REASON_LEASE_REPLACED,
+                    ERROR_REASON_SERVICE_NOT_HELD,
+                    ERROR_REASON_PROBE_REFUSED,
+                    ERROR_REASON_MEMBERSHIP_REFUSED,
+                    ERROR_REASON_FEATURE_LEVEL_TOO_LOW -> new StatusMapping(Code.FAILED_PRECONDITION, false, NO_RETRY);
+            case ERROR_REASON_REQUEST_TOO_OLD -> new StatusMapping(Code.FAILED_PRECONDITION, true, NO_RETRY);
+            case ERROR_REASON_REVISION_MISMATCH -> new StatusMapping(Code.ABORTED, false, NO_RETRY);
+            case ERROR_REASON_TOO_MANY_INSTANCES,
+                    ERROR_REASON_REGISTRY_FULL,
+                    ERROR_REASON_TOO_MANY_OVERRIDES,
+                    ERROR_REASON_TOO_MANY_GRANTS -> new StatusMapping(Code.RESOURCE_EXHAUSTED, false, NO_RETRY);
+            // Deduplication entries are freed as clients acknowledge their responses.
+            case ERROR_REASON_TOO_MANY_REQUESTS_REMEMBERED -> new StatusMapping(Code.RESOURCE_EXHAUSTED, false, 5_000);
+            case ERROR_REASON_DEADLINE_PASSED -> new StatusMapping(Code.DEADLINE_EXCEEDED, false, NO_RETRY);
+            case ERROR_REASON_INDETERMINATE -> new StatusMapping(Code.DEADLINE_EXCEEDED, true, NO_RETRY);
+            // The retry delay is about half the duration of a leader election.
+            case ERROR_REASON_NO_LEADER, ERROR_REASON_NO_QUORUM -> new StatusMapping(Code.UNAVAILABLE, false, 500);
+            // A full queue drains in about a second, and many clients will retry.
+            case ERROR_REASON_OVERLOADED -> new StatusMapping(Code.RESOURCE_EXHAUSTED, false, 500);
+            case ERROR_REASON_NOT_READY -> new StatusMapping(Code.UNAVAILABLE, false, 1_000);
+            case ERROR_REASON_NOT_FRESH_ENOUGH -> new StatusMapping(Code.UNAVAILABLE, false, 200);
+            case ERROR_REASON_STOPPING, ERROR_REASON_STATE_DIVERGED ->
+                new StatusMapping(Code.UNAVAILABLE, false, NO_RETRY);
+            case ERROR_REASON_REVISION_IN_FUTURE -> new StatusMapping(Code.OUT_OF_RANGE, false, NO_RETRY);
+            case ERROR_REASON_TOO_MANY_WATCHES, ERROR_REASON_WATCH_TOO_SLOW ->
+                new StatusMapping(Code.RESOURCE_EXHAUSTED, false, 500);
+            case ERROR_REASON_INTERNAL -> new StatusMapping(Code.INTERNAL, true, NO_RETRY);
+            case ERROR_REASON_UNSPECIFIED, UNRECOGNIZED ->
+                throw new IllegalArgumentException(reason + " (expected: a reason that is sent)");
+        };
+    }
+}

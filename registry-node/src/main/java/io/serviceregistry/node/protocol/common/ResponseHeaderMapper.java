@@ -1,0 +1,82 @@
+package io.serviceregistry.node.protocol.common;
+
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.proto.v1.NodeRole;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import java.util.Map;
+import java.util.function.LongSupplier;
+
+/** Builds the {@code ResponseHeader}, which identifies the responding node and the state that the response reflects. Thread-safe. */
+public final class ResponseHeaderMapper {
+    private static final Map<Role, NodeRole> ROLES = ProtoEnumMapper.toSchema(Role.class, NodeRole.class, "NODE_ROLE_");
+
+    private final ClusterTopology cluster;
+    private final ConsensusView consensus;
+    private final LongSupplier foundingId;
+
+    public ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consensus, LongSupplier foundingId) {
+        this.cluster = cluster;
+        this.consensus = consensus;
+        this.foundingId = foundingId;
+    }
+
+    /** Returns the response header for a write that was applied at the given log position. */
+    public ResponseHeader of(CommandPosition position) {
+        return localHeader()
+                .setRevision(position.revision())
+                .setLogIndex(position.logIndex())
+                .setCommandIndex(position.commandIndex())
+                .setRegistryTimeMillis(position.timeMillis())
+                .build();
+    }
+
+    /** Returns the response header for a read, including the age of the data if it is known. */
+    public ResponseHeader of(ReadView from) {
+        ResponseHeader.Builder header = withState(localHeader(), from.state());
+        from.ageMillis().ifPresent(header::setAgeMillis);
+        if (from.isAgeUnknown()) {
+            header.setAgeUnknown(true);
+        }
+        return header.build();
+    }
+
+    /** Returns the response header for the state in the given view. */
+    public ResponseHeader of(CatalogView view) {
+        return withState(localHeader(), StateVersion.of(view)).build();
+    }
+
+    /** Returns the response header for a node status, which may be that of another node. */
+    public ResponseHeader of(NodeStatusReport status) {
+        return withState(header(status.nodeId(), status.role(), status.leaderId()), status.state())
+                .build();
+    }
+
+    private ResponseHeader.Builder localHeader() {
+        return header(consensus.nodeId(), consensus.role(), consensus.leaderId().orElse(""));
+    }
+
+    private ResponseHeader.Builder header(String nodeId, Role role, String leaderId) {
+        ResponseHeader.Builder header = ResponseHeader.newBuilder()
+                .setClusterId(cluster.id())
+                .setFoundingId(foundingId.getAsLong())
+                .setNodeId(nodeId)
+                .setRole(ProtoEnumMapper.of(ROLES, role))
+                .setLeaderId(leaderId);
+        cluster.find(leaderId)
+                .ifPresent(leader -> header.setLeaderAddress(leader.grpc().toString()));
+        return header;
+    }
+
+    private static ResponseHeader.Builder withState(ResponseHeader.Builder header, StateVersion state) {
+        return header.setRevision(state.revision())
+                .setLogIndex(state.logIndex())
+                .setRegistryTimeMillis(state.timeMillis());
+    }
+}

@@ -1,0 +1,220 @@
+package io.serviceregistry.node.protocol.consul;
+
+import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.section.ConsulConfig;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
+import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogUpdater;
+import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
+import io.serviceregistry.node.protocol.http.HttpRoutes;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.sync.consul.ConsulAgentClient;
+import io.serviceregistry.node.sync.consul.ConsulBridge;
+import io.serviceregistry.node.sync.consul.HttpConsulAgentClient;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Assembles the components of the Consul-compatible API and owns their threads. An HTTP server serves its {@link #routes}. */
+public final class ConsulApiServer implements ProtocolServer {
+    private static final Logger LOG = LoggerFactory.getLogger(ConsulApiServer.class);
+
+    private static final long BRIDGE_INTERVAL_MILLIS = 1_000;
+
+    /** Queue capacity of each response thread, in addition to one slot per blocking query, since these may all be woken at once. */
+    private static final int MAX_QUEUED_RESPONSES = 10_000;
+
+    /**
+     * The node components that the Consul API depends on.
+     *
+     * @param threads returns a thread factory for a given thread name
+     * @param random must be thread-safe
+     */
+    public record Dependencies(
+            ApiOperations operations,
+            AdmissionControl admission,
+            ClusterTopology cluster,
+            ConsensusView consensus,
+            Clock clock,
+            Function<String, ThreadFactory> threads,
+            RandomGenerator random) {}
+
+    private final ConsulConfig config;
+    private final Dependencies node;
+    private final List<ExecutorService> threads = new ArrayList<>();
+    private final ScheduledExecutorService index;
+    private final ConsulCatalogCache catalogs;
+    private final BlockingQueryWaiters waiters;
+    private final ConsulRoutes routes;
+
+    /** Creates the server without starting it. */
+    public ConsulApiServer(ConsulConfig config, int maxWaiting, Dependencies node) {
+        this.config = config;
+        this.node = node;
+        this.index = scheduler("consul-index");
+        this.catalogs = new ConsulCatalogCache(
+                node.operations().watches().catalogReads(), config.protocol().namespace(), index);
+        this.waiters = new BlockingQueryWaiters(maxWaiting);
+        // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
+        // of their paths.
+        this.routes =
+                new ConsulRoutes(Stream.concat(writes(), reads(maxWaiting)).toList(), config.datacenter());
+        node.admission().whenStopping(waiters::stop);
+    }
+
+    public HttpRoutes routes() {
+        return routes;
+    }
+
+    @Override
+    public void start() {
+        TtlCheckTimers timers = new TtlCheckTimers(node.operations().registrations(), node.consensus(), node.clock());
+        ConsulCatalogUpdater updater = new ConsulCatalogUpdater(catalogs, waiters, timers, index, node.clock());
+        node.operations().watches().catalogReads().onChange(updater::onChange);
+        updater.onChange();
+        config.bridge().ifPresent(url -> {
+            ConsulBridge bridge = bridge(new HttpConsulAgentClient(url));
+            var unused = scheduler("consul-bridge")
+                    .scheduleWithFixedDelay(bridge::tick, 0, BRIDGE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    @Override
+    public void close(Duration timeout) {
+        threads.forEach(ExecutorService::shutdownNow);
+    }
+
+    public ConsulBridge bridge(ConsulAgentClient agent) {
+        return new ConsulBridge(
+                agent,
+                catalogs,
+                node.operations().registrations(),
+                node.cluster().configuredId(),
+                node.consensus()::isLeaderReady,
+                node.clock());
+    }
+
+    int waiting() {
+        return waiters.count();
+    }
+
+    private Stream<ConsulOperation> writes() {
+        ConsulWriteRetrier retrier = new ConsulWriteRetrier(catalogs, node.clock());
+        RegistrationOperations registrations = node.operations().registrations();
+        ConsulRegistrationHandler services = new ConsulRegistrationHandler(
+                retrier, registrations, config, new RateLimitedLog(LOG::warn, node.clock()));
+        ConsulHeartbeatHandler heartbeats = new ConsulHeartbeatHandler(retrier, registrations);
+        ConsulMaintenanceHandler maintenance = new ConsulMaintenanceHandler(
+                retrier, registrations, node.operations().administration());
+        ConsulOperation.Methods put = ConsulOperation.Methods.PUT;
+        ConsulOperation.Methods putOrGet = ConsulOperation.Methods.PUT_OR_PYTHONS_GET;
+        return Stream.of(
+                ConsulOperation.write(put, "agent/service/register", services::register),
+                ConsulOperation.write(putOrGet, "agent/service/deregister/", services::deregister),
+                ConsulOperation.write(put, "agent/check/register", services::registerCheck),
+                ConsulOperation.write(putOrGet, "agent/check/deregister/", services::deregisterCheck),
+                ConsulOperation.write(
+                        putOrGet, "agent/check/pass/", call -> heartbeats.setStatus(call, CheckStatus.PASSING)),
+                ConsulOperation.write(
+                        putOrGet, "agent/check/warn/", call -> heartbeats.setStatus(call, CheckStatus.WARNING)),
+                ConsulOperation.write(
+                        putOrGet, "agent/check/fail/", call -> heartbeats.setStatus(call, CheckStatus.CRITICAL)),
+                ConsulOperation.write(put, "agent/check/update/", heartbeats::update),
+                ConsulOperation.write(put, "agent/service/maintenance/", maintenance::setForService),
+                ConsulOperation.write(put, "agent/maintenance", maintenance::setForNode),
+                ConsulOperation.write(put, "catalog/register", services::registerInCatalog),
+                ConsulOperation.write(put, "catalog/deregister", services::deregisterInCatalog));
+    }
+
+    private Stream<ConsulOperation> reads(int maxWaiting) {
+        ConsulJsonBuilder jsonBuilder = new ConsulJsonBuilder(config.datacenter());
+        ConsulResponses lookups = newResponseThread("consul-answers", maxWaiting);
+        // Separate threads, so that lookups never wait behind full lists, and Spring's health indicator behind neither.
+        Map<BlockingQueryTopic, ConsulResponses> dedicated = Map.of(
+                BlockingQueryTopic.EVERYTHING,
+                newResponseThread("consul-lists", maxWaiting),
+                BlockingQueryTopic.NAMES,
+                newResponseThread("consul-names", maxWaiting));
+        ConsulBlockingQueries queries = new ConsulBlockingQueries(
+                catalogs,
+                waiters,
+                topic -> dedicated.getOrDefault(topic, lookups),
+                () -> node.consensus().leaderId().isPresent(),
+                node.random());
+        ConsulCatalogQueries catalog = new ConsulCatalogQueries(
+                queries, jsonBuilder, new ConsulJsonRowCache(jsonBuilder), catalogs.namespace());
+        ConsulAgentQueries agent = new ConsulAgentQueries(catalogs, lookups, jsonBuilder);
+        ConsulClusterQueries cluster =
+                new ConsulClusterQueries(node.operations().administration(), node.cluster(), config.datacenter());
+        Stream<ConsulOperation> ofServices = Stream.of(
+                ConsulOperation.read("agent/services", agent::services),
+                ConsulOperation.read("agent/checks", agent::checks),
+                ConsulOperation.read("agent/service/", agent::service),
+                ConsulOperation.read("agent/health/service/id/", agent::healthById),
+                ConsulOperation.read("agent/health/service/name/", agent::healthByName),
+                ConsulOperation.read("agent/self", cluster::self),
+                ConsulOperation.read("agent/members", cluster::members),
+                ConsulOperation.read("status/leader", cluster::leader),
+                ConsulOperation.read("status/peers", cluster::peers),
+                ConsulOperation.read("catalog/datacenters", cluster::datacenters),
+                ConsulOperation.read("catalog/services", catalog::services),
+                ConsulOperation.read("catalog/service/", catalog::service),
+                ConsulOperation.read("catalog/nodes", catalog::nodes),
+                ConsulOperation.read("catalog/node/", catalog::node),
+                ConsulOperation.read("health/service/", catalog::health),
+                ConsulOperation.read("health/checks/", catalog::checks),
+                ConsulOperation.read("health/node/", catalog::checksOfNode),
+                ConsulOperation.read("health/state/", catalog::checksInState));
+        return Stream.concat(ofServices, kv(queries).operations());
+    }
+
+    private ConsulKvApi kv(ConsulBlockingQueries queries) {
+        if (config.bridge().isEmpty()) {
+            return new EmptyKvApi(catalogs, queries, new RateLimitedLog(LOG::warn, node.clock()));
+        }
+        return new ForwardingKvApi(
+                new ConsulForwardingClient(config.bridge().get(), scheduler("consul-forward")),
+                catalogs,
+                node.operations().registrations());
+    }
+
+    private ConsulResponses newResponseThread(String name, int maxWaiting) {
+        ExecutorService thread = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(maxWaiting + MAX_QUEUED_RESPONSES),
+                node.threads().apply(name));
+        threads.add(thread);
+        return new ConsulResponses(thread);
+    }
+
+    /** Creates a single-threaded scheduler. Its queue is bounded only by the number of requests in progress. */
+    private ScheduledExecutorService scheduler(String name) {
+        ScheduledExecutorService thread =
+                new ScheduledThreadPoolExecutor(1, node.threads().apply(name));
+        threads.add(thread);
+        return thread;
+    }
+}

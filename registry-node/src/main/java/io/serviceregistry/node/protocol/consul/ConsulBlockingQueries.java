@@ -1,0 +1,249 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
+import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.GoDurationParser;
+import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
+import io.serviceregistry.node.protocol.http.SharedResponseCache;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.StreamSupport;
+
+/**
+ * Implements the consistency modes, blocking and response headers of all Consul reads that return an index. Thread-safe and non-blocking.
+ */
+final class ConsulBlockingQueries {
+    private static final long DEFAULT_WAIT_MILLIS = 300_000;
+    private static final long MAX_WAIT_MILLIS = 600_000;
+
+    /** Up to 1/16 of the wait time is added as jitter, which clients allow for. It spreads out queries that started together. */
+    private static final int JITTER_DIVISOR = 16;
+
+    private static final Duration NAMES_READ_TIMEOUT = Duration.ofSeconds(1);
+    private static final List<String> FILTER_PARAMETERS = List.of("tag", "passing", "node-meta", "filter");
+
+    private final ConsulCatalogCache catalogs;
+    private final BlockingQueryWaiters waiters;
+    private final Function<BlockingQueryTopic, ConsulResponses> responses;
+    private final BooleanSupplier hasLeader;
+    private final RandomGenerator random;
+
+    ConsulBlockingQueries(
+            ConsulCatalogCache catalogs,
+            BlockingQueryWaiters waiters,
+            Function<BlockingQueryTopic, ConsulResponses> responses,
+            BooleanSupplier hasLeader,
+            RandomGenerator random) {
+        this.catalogs = catalogs;
+        this.waiters = waiters;
+        this.responses = responses;
+        this.hasLeader = hasLeader;
+        this.random = random;
+    }
+
+    /**
+     * Runs a read whose response is shared between callers. The result may depend only on the path, the filter parameters and the caller's
+     * discover permissions.
+     */
+    CompletableFuture<HttpResponse> respond(
+            ConsulRequest call,
+            BlockingQueryTopic topic,
+            Function<AuthorizedCatalog, Object> query,
+            RequiredPermission... needs) {
+        return await(call, topic, needs)
+                .thenCompose(authorized -> responses
+                        .apply(topic)
+                        .shared(
+                                call,
+                                cacheKey(call, authorized),
+                                topic.unchangedSince(authorized.catalog()),
+                                topic.estimateInstances(authorized.catalog()),
+                                () -> {
+                                    AuthorizedCatalog newest = catalogs.newest(authorized);
+                                    return new SharedResponseCache.Content(
+                                            topic.index(newest.catalog()),
+                                            ResponseHeaders.of(HttpStatus.OK),
+                                            ConsulResponses.body(requireReliable(newest, query.apply(newest))));
+                                })
+                        .thenCompose(shared -> MemoryLimitedResponses.sendShared(
+                                call.context(),
+                                jsonHeaders(call, topic, authorized, shared.version()),
+                                shared.body())));
+    }
+
+    /** Runs a read like {@link #respond}, but does not share the response with other callers. */
+    CompletableFuture<HttpResponse> respondUnshared(
+            ConsulRequest call,
+            BlockingQueryTopic topic,
+            Function<AuthorizedCatalog, Object> query,
+            RequiredPermission need) {
+        return await(call, topic, need)
+                .thenCompose(authorized -> responses
+                        .apply(topic)
+                        .single(
+                                call,
+                                topic.estimateInstances(authorized.catalog()),
+                                () -> MemoryLimitedResponses.send(
+                                        call.context(),
+                                        jsonHeaders(call, topic, authorized, 0),
+                                        ConsulResponses.body(requireReliable(authorized, query.apply(authorized))))));
+    }
+
+    /** Returns the result, or throws if it is empty and comes from a view of unknown staleness. */
+    private static Object requireReliable(AuthorizedCatalog authorized, Object result) {
+        if (!authorized.readView().isAgeUnknown()) {
+            return result;
+        }
+        if (result instanceof ConsulResponses.Rows rows) {
+            Iterator<byte[]> all = rows.stream().iterator();
+            authorized.readView().requireKnown(all::hasNext);
+            return new ConsulResponses.Rows(
+                    StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, Spliterator.ORDERED), false));
+        }
+        authorized
+                .readView()
+                .requireKnown(() -> result instanceof Map<?, ?> names
+                        ? !Set.of(ConsulCatalogQueries.CONSUL_SERVICE).containsAll(names.keySet())
+                        : !(result instanceof NullNode) && !List.of().equals(result));
+        return result;
+    }
+
+    /** Returns the catalog from which to respond. If the request has an {@code index}, first waits for a change or the timeout. */
+    CompletableFuture<AuthorizedCatalog> await(
+            ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
+        if (call.has("stale") && call.has("consistent")) {
+            throw ConsulApiException.invalid("Cannot specify ?stale with ?consistent, conflicting semantics.");
+        }
+        long requestedIndex = index(call.parameter("index"));
+        long waitMillis = waitMillis(call.parameter("wait"));
+        return read(call, topic, needs)
+                .thenCompose(authorized ->
+                        BlockingQueryTopic.fromHeader(requestedIndex, authorized) > topic.index(authorized.catalog())
+                                ? catalogs.read(call.caller(), ReadParameters.LINEARIZABLE, needs)
+                                : completedFuture(authorized))
+                .thenCompose(authorized -> {
+                    long index = BlockingQueryTopic.fromHeader(requestedIndex, authorized);
+                    // An index that is still ahead of the state comes from another cluster. Respond at once: clients
+                    // reset when they receive a lower index.
+                    if (index > topic.index(authorized.catalog())
+                            || topic.unchangedSince(authorized.catalog()) > index) {
+                        return completedFuture(authorized);
+                    }
+                    return call.awaitWithTimeout(
+                                    waitMillis + random.nextLong(waitMillis / JITTER_DIVISOR + 1),
+                                    waiters.add(call.caller().address(), topic, index, catalogs::findCurrent))
+                            .thenCompose(woken -> read(call, topic, needs));
+                });
+    }
+
+    ResponseHeadersBuilder headers(
+            HttpStatus status, ConsulRequest call, BlockingQueryTopic topic, AuthorizedCatalog authorized, long index) {
+        String confirmed = call.has("consistent") ? "consistent" : "leader";
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(status)
+                .addLong(
+                        "X-Consul-Index",
+                        authorized.readView().permissions().allows(RequiredPermission.ANY_GRANT)
+                                ? BlockingQueryTopic.toHeader(index, authorized)
+                                : 1)
+                .add("X-Consul-KnownLeader", Boolean.toString(hasLeader.getAsBoolean()))
+                .addLong(
+                        "X-Consul-LastContact",
+                        authorized.readView().ageMillis().orElse(0))
+                .add(
+                        "X-Consul-Effective-Consistency",
+                        authorized.readView().ageMillis().isPresent() ? "stale" : confirmed);
+        if (topic.kind() != BlockingQueryTopic.Kind.SERVICE && !authorized.mayDiscoverAll()) {
+            headers.add("X-Consul-Results-Filtered-By-ACLs", "true");
+        }
+        return call.has("cached") ? headers.add("X-Cache", "MISS") : headers;
+    }
+
+    static long waitMillis(String text) {
+        long millis = text.isEmpty() ? 0 : GoDurationParser.millis("wait time", text);
+        return millis == 0 ? DEFAULT_WAIT_MILLIS : Math.min(MAX_WAIT_MILLIS, millis);
+    }
+
+    private ResponseHeaders jsonHeaders(
+            ConsulRequest call, BlockingQueryTopic topic, AuthorizedCatalog authorized, long builtAtIndex) {
+        long index = Math.max(builtAtIndex, topic.index(authorized.catalog()));
+        return headers(HttpStatus.OK, call, topic, authorized, index)
+                .contentType(MediaType.JSON)
+                .build();
+    }
+
+    private CompletableFuture<AuthorizedCatalog> read(
+            ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
+        ApiCaller caller = call.caller();
+        // Spring's health indicator lists the service names, and reports a healthy application as unhealthy on an
+        // error, so this read falls back to the local state.
+        boolean allowStale = topic.equals(BlockingQueryTopic.NAMES) && !call.has("consistent");
+        if (call.has("stale")
+                || topic.equals(BlockingQueryTopic.NOTHING)
+                || (allowStale && !hasLeader.getAsBoolean())) {
+            return catalogs.read(caller, ConsulCatalogCache.LOCAL, needs);
+        }
+        if (!allowStale) {
+            return catalogs.read(caller, ReadParameters.LINEARIZABLE, needs);
+        }
+        return catalogs.read(
+                        new ApiCaller(caller.address(), NAMES_READ_TIMEOUT, caller.credentials()),
+                        ReadParameters.LINEARIZABLE,
+                        needs)
+                .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
+                        ? failedFuture(failure)
+                        : catalogs.read(caller, ConsulCatalogCache.LOCAL, needs));
+    }
+
+    private static long index(String text) {
+        if (!text.matches("[0-9]{0,20}")) {
+            throw ConsulApiException.invalid("Invalid index");
+        }
+        return new BigInteger('0' + text)
+                .min(BigInteger.valueOf(Long.MAX_VALUE))
+                .longValue();
+    }
+
+    /** Returns the key under which a response is shared. It is encoded as JSON, so that its parts cannot be confused. */
+    private String cacheKey(ConsulRequest call, AuthorizedCatalog authorized) {
+        return new String(
+                ConsulResponses.bytes(List.of(
+                        catalogs.generation(),
+                        call.route(),
+                        call.name(),
+                        FILTER_PARAMETERS.stream().map(call.query()::getAll).toList(),
+                        authorized
+                                .readView()
+                                .permissions()
+                                .visiblePatterns(authorized.catalog().namespace()))),
+                UTF_8);
+    }
+}

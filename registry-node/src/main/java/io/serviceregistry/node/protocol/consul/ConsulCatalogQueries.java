@@ -1,0 +1,264 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.HttpResponse;
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.core.access.AccessScope;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.Row;
+import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.RowType;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
+import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Serves the reads of Consul's {@code /v1/catalog} and {@code /v1/health} endpoints. */
+public record ConsulCatalogQueries(
+        ConsulBlockingQueries queries, ConsulJsonBuilder jsonBuilder, ConsulJsonRowCache rowCache, String namespace) {
+    /** The name of the service that represents Consul's own servers. Every unfiltered list of services includes it. */
+    public static final String CONSUL_SERVICE = "consul";
+
+    /**
+     * Lists the services that the caller may discover. The unfiltered, non-blocking form requires no permission, because Spring's health
+     * indicator calls it and would report the application as unhealthy on an error.
+     */
+    CompletableFuture<HttpResponse> services(ConsulRequest call) {
+        if (call.parameters("filter").isEmpty() && call.parameters("node-meta").isEmpty()) {
+            // Callers without any grant must not occupy blocking query slots.
+            RequiredPermission[] needs = call.has("index")
+                    ? new RequiredPermission[] {RequiredPermission.ANY_GRANT}
+                    : new RequiredPermission[0];
+            return queries.respond(call, BlockingQueryTopic.NAMES, ConsulCatalogQueries::names, needs);
+        }
+        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CATALOG_SELECTORS);
+        return list(call, BlockingQueryTopic.EVERYTHING, authorized -> {
+            Map<String, Set<String>> names = new TreeMap<>();
+            selected(call, authorized, authorized.catalog().all())
+                    .filter(listing -> filter.test(jsonBuilder.catalogRow(authorized.catalog(), listing)))
+                    .forEach(listing -> names.computeIfAbsent(listing.name(), name -> new TreeSet<>())
+                            .addAll(listing.document().service().tags()));
+            return names;
+        });
+    }
+
+    CompletableFuture<HttpResponse> service(ConsulRequest call) {
+        return ofService(call, ConsulFilterParser.CATALOG_SELECTORS, RowType.CATALOG, row -> true);
+    }
+
+    CompletableFuture<HttpResponse> health(ConsulRequest call) {
+        boolean passing = call.flag("passing");
+        return ofService(
+                call,
+                ConsulFilterParser.HEALTH_SELECTORS,
+                RowType.HEALTH,
+                row -> !passing || row.status() == CheckStatus.PASSING);
+    }
+
+    /**
+     * Lists the checks of a service. A caller that may register but not discover the service gets the checks on its own Consul node,
+     * because Spring reads its maintenance status from this endpoint.
+     */
+    CompletableFuture<HttpResponse> checks(ConsulRequest call) {
+        Function<AuthorizedCatalog, Object> own = authorized -> serviceChecks(authorized
+                        .catalog()
+                        .ofNode(call.node().name())
+                        .filter(listing -> listing.name().equals(call.name())))
+                .filter(ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS))
+                .toList();
+        return ofService(call, ConsulFilterParser.CHECK_SELECTORS, RowType.CHECKS, row -> !row.nodeCheck())
+                .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
+                        ? queries.respondUnshared(
+                                call,
+                                new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
+                                own,
+                                permission(AccessVerb.REGISTER, call))
+                        : failedFuture(failure));
+    }
+
+    CompletableFuture<HttpResponse> checksOfNode(ConsulRequest call) {
+        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS);
+        return list(
+                call,
+                new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name()),
+                authorized -> ConsulResponses.Rows.of(ConsulJsonBuilder.checks(
+                                authorized.discoverable(authorized.catalog().ofNode(call.name())))
+                        .filter(filter)));
+    }
+
+    CompletableFuture<HttpResponse> checksInState(ConsulRequest call) {
+        Set<CheckStatus> states = call.name().equals("any")
+                ? EnumSet.allOf(CheckStatus.class)
+                : EnumSet.of(ConsulCheckDefinition.status(call.name()));
+        Predicate<Row> filter = filter(call, ConsulFilterParser.CHECK_SELECTORS);
+        return list(
+                call,
+                BlockingQueryTopic.EVERYTHING,
+                authorized -> new ConsulResponses.Rows(
+                        rows(call, authorized, authorized.catalog().instances(), RowType.CHECKS)
+                                .filter(row -> states.contains(row.status()) && filter.test(row))
+                                .map(Row::json)));
+    }
+
+    CompletableFuture<HttpResponse> nodes(ConsulRequest call) {
+        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.NODE_SELECTORS);
+        return list(
+                call,
+                BlockingQueryTopic.EVERYTHING,
+                authorized -> ConsulResponses.Rows.of(authorized.catalog().indexes().byNode().keys().stream()
+                        .flatMap(node ->
+                                selected(call, authorized, authorized.catalog().ofNode(node))
+                                        .max(ConsulNodeOwnership.BY_TRUST)
+                                        .stream())
+                        .map(listing -> jsonBuilder.node(listing.document().node()))
+                        .filter(filter)));
+    }
+
+    CompletableFuture<HttpResponse> node(ConsulRequest call) {
+        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
+        return list(call, new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name()), authorized -> {
+            List<ConsulInstance> listings = authorized
+                    .discoverable(authorized.catalog().ofNode(call.name()))
+                    .sorted(ConsulNodeOwnership.BY_TRUST)
+                    .toList();
+            return listings.isEmpty()
+                    ? NullNode.getInstance()
+                    : Map.of(
+                            "Node",
+                                    jsonBuilder.node(Collections.max(listings, ConsulNodeOwnership.BY_TRUST)
+                                            .document()
+                                            .node()),
+                            "Services",
+                                    ConsulJsonBuilder.byField(
+                                            "ID",
+                                            listings.stream()
+                                                    .map(each -> jsonBuilder.service(authorized.catalog(), each))
+                                                    .filter(filter)));
+        });
+    }
+
+    private CompletableFuture<HttpResponse> ofService(
+            ConsulRequest call, String selectors, RowType shape, Predicate<Row> wanted) {
+        Predicate<Row> filter = wanted.and(filter(call, selectors));
+        return queries.respond(
+                call,
+                new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
+                authorized -> new ConsulResponses.Rows(
+                        rows(call, authorized, authorized.catalog().instancesOf(call.name()), shape)
+                                .filter(filter)
+                                .map(Row::json)),
+                permission(AccessVerb.DISCOVER, call));
+    }
+
+    /**
+     * Returns the JSON rows of the instances that match the request and that the caller may discover. The maintenance check of a Consul
+     * node appears only once.
+     */
+    private Stream<Row> rows(
+            ConsulRequest call, AuthorizedCatalog authorized, Stream<InstanceView> instances, RowType shape) {
+        BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
+        Set<String> inMaintenance = new HashSet<>();
+        return instances
+                .filter(authorized::mayDiscover)
+                .map(instance -> rowCache.of(authorized.catalog(), instance, shape))
+                .filter(instance -> selection.test(instance.tags(), instance.node()))
+                .mapMulti((instance, rows) -> instance.rows().forEach(row -> {
+                    if (!row.nodeCheck() || inMaintenance.add(instance.node().name())) {
+                        rows.accept(row);
+                    }
+                }));
+    }
+
+    private static Predicate<Row> filter(ConsulRequest call, String selectors) {
+        if (call.parameters("filter").isEmpty()) {
+            return row -> true;
+        }
+        Predicate<JsonNode> filter = ConsulFilterParser.parse(call, selectors);
+        return row -> filter.test(ConsulResponses.tree(row.json()));
+    }
+
+    private CompletableFuture<HttpResponse> list(
+            ConsulRequest call, BlockingQueryTopic topic, Function<AuthorizedCatalog, Object> query) {
+        return queries.respond(
+                call, topic, query, RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)));
+    }
+
+    /**
+     * Returns the permission required for the requested service. An invalid service name matches nothing and must not appear in the report
+     * of missing permissions, so it requires the verb on any service of the namespace instead.
+     */
+    private RequiredPermission permission(AccessVerb verb, ConsulRequest call) {
+        String service = ConsulServiceNames.toRegistry(call.name());
+        return RequiredPermission.of(
+                verb,
+                service.matches("[\\w.-]{1,255}")
+                        ? new AccessScope(namespace, service)
+                        : AccessScope.anyServiceIn(namespace));
+    }
+
+    private static Map<String, Set<String>> names(AuthorizedCatalog authorized) {
+        Map<String, Set<String>> names = new TreeMap<>(Map.of(CONSUL_SERVICE, Set.of()));
+        authorized
+                .catalog()
+                .names()
+                .filter(authorized::mayDiscover)
+                .forEach(name ->
+                        names.put(name, authorized.catalog().indexes().tags().get(name)));
+        return names;
+    }
+
+    private static Stream<ObjectNode> serviceChecks(Stream<ConsulInstance> listings) {
+        return ConsulJsonBuilder.checks(listings)
+                .filter(check -> !check.path("ServiceID").asText().isEmpty());
+    }
+
+    private static Stream<ConsulInstance> selected(
+            ConsulRequest call, AuthorizedCatalog authorized, Stream<ConsulInstance> listings) {
+        BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
+        return authorized
+                .discoverable(listings)
+                .filter(listing -> selection.test(
+                        listing.document().service().tags(), listing.document().node()));
+    }
+
+    /**
+     * Returns a predicate that matches the tags and Consul node of an instance against the {@code tag} and {@code node-meta} parameters.
+     */
+    private static BiPredicate<List<String>, ConsulInstanceData.Node> selection(ConsulRequest call) {
+        List<String> wanted = call.parameters("tag");
+        List<String[]> pairs = call.parameters("node-meta").stream()
+                .map(pair -> pair.split(":", 2))
+                .toList();
+        if (wanted.isEmpty() && pairs.isEmpty()) {
+            return (tags, node) -> true;
+        }
+        return (tags, node) -> wanted.stream().allMatch(tag -> tags.stream().anyMatch(tag::equalsIgnoreCase))
+                && pairs.stream()
+                        .allMatch(pair -> (pair.length == 2 ? pair[1] : "")
+                                .equals(node.meta().get(pair[0])));
+    }
+}

@@ -1,0 +1,171 @@
+package io.serviceregistry.node.protocol.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Parses Consul's {@code ?filter=} expressions. Supports {@code ==}, {@code !=}, {@code [not] in}, {@code [not] contains} and
+ * {@code is [not] empty}, combined with {@code and}, {@code or}, {@code not} and parentheses. Anything else causes a {@link ConsulApiException}. A
+ * selector that traverses a list matches if any element matches.
+ */
+final class ConsulFilterParser {
+    private static final String KEY = "(\\..+)?";
+
+    // Regular expressions for the filter selectors that each response type supports.
+    static final String NODE_SELECTORS = "ID|Node|Address|Datacenter|(Meta|TaggedAddresses)" + KEY;
+    static final String SERVICE_SELECTORS =
+            "ID|Service|Kind|Address|Port|Tags|EnableTagOverride|Weights\\.(Passing|Warning)|Meta" + KEY;
+    static final String CHECK_SELECTORS = "Node|CheckID|Name|Status|Notes|Output|Type|Service(ID|Name|Tags)";
+    static final String CATALOG_SELECTORS =
+            "ID|Node|Address|Datacenter|Service(ID|Name|Kind|Address|Port|Tags)|(Node|Service)Meta" + KEY;
+    static final String HEALTH_SELECTORS =
+            "Node\\.(" + NODE_SELECTORS + ")|Service\\.(" + SERVICE_SELECTORS + ")|Checks\\.(" + CHECK_SELECTORS + ')';
+
+    /** Maximum number of tokens in a filter. Bounds the recursion depth and the evaluation cost per instance. */
+    private static final int MAX_TOKENS = 256;
+
+    private static final Pattern TOKEN = Pattern.compile("\"[^\"\\\\]*+\"|`[^`]*+`|[=!]=|[\\w.-]++|\\S");
+    private static final Pattern VALUE = Pattern.compile("(?s)[\"`](.*)[\"`]|([\\w.-]+)");
+
+    private final List<String> tokens;
+    private final Pattern selectors;
+    private int next;
+
+    private ConsulFilterParser(String text, String selectors) {
+        this.tokens = TOKEN.matcher(text)
+                .results()
+                .limit(MAX_TOKENS + 1)
+                .map(MatchResult::group)
+                .toList();
+        this.selectors = Pattern.compile(selectors);
+    }
+
+    static Predicate<JsonNode> parse(ConsulRequest call, String selectors) {
+        List<String> all = call.parameters("filter");
+        return parse(all.size() < 2 ? String.join("", all) : '(' + String.join(") and (", all) + ')', selectors);
+    }
+
+    static Predicate<JsonNode> parse(String text, String selectors) {
+        if (text.isBlank()) {
+            return row -> true;
+        }
+        ConsulFilterParser parser = new ConsulFilterParser(text, selectors);
+        parser.require(parser.tokens.size() <= MAX_TOKENS, "at most " + MAX_TOKENS + " tokens");
+        Predicate<JsonNode> filter = parser.parseOr();
+        parser.require(parser.next == parser.tokens.size(), "and, or, or the end");
+        return filter;
+    }
+
+    private Predicate<JsonNode> parseOr() {
+        Predicate<JsonNode> first = parseAnd();
+        return accept("or") ? first.or(parseOr()) : first;
+    }
+
+    private Predicate<JsonNode> parseAnd() {
+        Predicate<JsonNode> first = parseTerm();
+        return accept("and") ? first.and(parseAnd()) : first;
+    }
+
+    private Predicate<JsonNode> parseTerm() {
+        if (accept("not")) {
+            return parseTerm().negate();
+        }
+        if (accept("(")) {
+            Predicate<JsonNode> inner = parseOr();
+            require(accept(")"), ")");
+            return inner;
+        }
+        boolean valueFirst = peek(peek(1).equals("not") ? 2 : 1).equals("in");
+        Predicate<JsonNode> test = valueFirst ? parseIn() : null;
+        List<String> path = selector();
+        Predicate<JsonNode> ofField = test == null ? comparison() : test;
+        return row -> select(row, path).anyMatch(ofField);
+    }
+
+    private Predicate<JsonNode> parseIn() {
+        String value = value();
+        boolean wanted = !accept("not");
+        next++;
+        return field -> contains(field, value) == wanted;
+    }
+
+    private Predicate<JsonNode> comparison() {
+        boolean equal = accept("==");
+        if (equal || accept("!=")) {
+            String value = value();
+            return field -> field.asText().equals(value) == equal;
+        }
+        boolean is = accept("is");
+        boolean wanted = !accept("not");
+        require(accept(is ? "empty" : "contains"), "==, !=, in, contains or is empty");
+        if (is) {
+            return field -> (field.isEmpty() && field.asText().isEmpty()) == wanted;
+        }
+        String value = value();
+        return field -> contains(field, value) == wanted;
+    }
+
+    private List<String> selector() {
+        require(selectors.matcher(peek(0)).matches(), "a selector that this endpoint supports");
+        List<String> path = new ArrayList<>(List.of(value().split("\\.", -1)));
+        if (accept("[")) {
+            path.add(value());
+            require(accept("]") && selectors.matcher(String.join(".", path)).matches(), "the key of a map, and ]");
+        }
+        return path;
+    }
+
+    private String value() {
+        Matcher value = VALUE.matcher(peek(0));
+        require(value.matches(), "a word, or a quoted string without backslashes");
+        next++;
+        return value.group(value.group(1) == null ? 2 : 1);
+    }
+
+    private static Stream<JsonNode> select(JsonNode json, List<String> path) {
+        if (path.isEmpty() || json.isMissingNode()) {
+            return Stream.of(json);
+        }
+        return json.isArray()
+                ? elements(json).flatMap(each -> select(each, path))
+                : select(json.path(path.get(0)), path.subList(1, path.size()));
+    }
+
+    private static boolean contains(JsonNode field, String value) {
+        if (field.isArray()) {
+            return elements(field).anyMatch(each -> each.asText().equals(value));
+        }
+        return field.isObject() ? field.has(value) : field.asText().contains(value);
+    }
+
+    private static Stream<JsonNode> elements(JsonNode array) {
+        return IntStream.range(0, array.size()).mapToObj(array::get);
+    }
+
+    private String peek(int ahead) {
+        return next + ahead < tokens.size() ? tokens.get(next + ahead) : "";
+    }
+
+    private boolean accept(String token) {
+        boolean found = peek(0).equals(token);
+        next += found ? 1 : 0;
+        return found;
+    }
+
+    private void require(boolean condition, String expected) {
+        if (!condition) {
+            throw ConsulApiException.invalid(
+                    "Invalid filter at " + MessageEscaper.quote(peek(0)) + " (expected: " + expected + ')');
+        }
+    }
+}

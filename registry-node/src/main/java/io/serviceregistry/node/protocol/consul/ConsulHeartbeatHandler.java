@@ -1,0 +1,125 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.command.ReportCheck;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
+import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Handles updates of Consul TTL checks. An update renews the instance's lease, and changes the catalog only if the result has changed. For
+ * a check that {@link TtlCheckTimers} expire, it restarts the timer instead, which always changes the catalog.
+ */
+record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations registrations) {
+    /**
+     * Minimum interval between updates that change only a check's output, like Consul's {@code check_update_interval}. Otherwise an output
+     * that contains a timestamp would wake every watcher at every heartbeat.
+     */
+    private static final long OUTPUT_INTERVAL_MILLIS = 300_000;
+
+    private static final String SERVICE_CHECK_PREFIX = "service:";
+
+    CompletableFuture<Void> setStatus(ConsulRequest call, CheckStatus status) {
+        return heartbeat(call, status, call.parameter("note"));
+    }
+
+    CompletableFuture<Void> update(ConsulRequest call) {
+        ConsulJsonObject body = call.body();
+        return heartbeat(call, ConsulCheckDefinition.status(body.text("Status")), body.text("Output"));
+    }
+
+    private CompletableFuture<Void> heartbeat(ConsulRequest call, CheckStatus status, String output) {
+        return retrier.write(call, authorized -> {
+            ConsulInstance listing = find(authorized, call.node().name(), call.name());
+            Optional<ConsulInstanceData.CheckLabel> timed = listing.document().checks().stream()
+                    .filter(label -> label.id().equals(call.name()) && label.hasTimer())
+                    .filter(label -> listing.findCheck(label).isPresent())
+                    .findAny();
+            if (timed.isPresent()) {
+                return registrations.update(
+                        call.caller(),
+                        null,
+                        listing.checkUpdate(timed.get(), status, ConsulCheckDefinition.truncate(output)));
+            }
+            // Write the status before renewing, so that an expired instance that returns unhealthy never appears
+            // healthy.
+            return report(call, authorized, listing, status, ConsulCheckDefinition.truncate(output))
+                    .thenCompose(reported -> renew(call, listing));
+        });
+    }
+
+    /**
+     * Returns the instance that a check belongs to. An instance that the bridge copied is reported as unknown, so that its client registers
+     * it with the registry.
+     */
+    private static ConsulInstance find(AuthorizedCatalog authorized, String node, String checkId) {
+        return authorized
+                .findByCheck(node, checkId)
+                .or(() -> checkId.startsWith(SERVICE_CHECK_PREFIX)
+                        ? authorized
+                                .find(node, checkId.substring(SERVICE_CHECK_PREFIX.length()))
+                                .filter(listing -> !listing.isConsulRegistered())
+                        : Optional.empty())
+                .filter(listing -> !listing.document().copied())
+                .orElseThrow(() -> ConsulApiException.unknown("check", checkId));
+    }
+
+    private CompletableFuture<?> report(
+            ConsulRequest call,
+            AuthorizedCatalog authorized,
+            ConsulInstance listing,
+            CheckStatus status,
+            String output) {
+        Optional<ConsulInstanceData.CheckLabel> label = listing.document().checks().stream()
+                .filter(each -> each.id().equals(call.name()))
+                .findAny();
+        if (label.isPresent() && !label.get().type().equals(ConsulInstanceData.CheckLabel.TTL)) {
+            throw ConsulApiException.invalid(
+                    "CheckID " + MessageEscaper.quote(call.name()) + " does not have associated TTL");
+        }
+        HealthCheck check = label.flatMap(listing::findCheck).orElse(null);
+        if (check == null) {
+            if (status != CheckStatus.PASSING) {
+                throw ConsulApiException.invalid("The checks of " + MessageEscaper.quote(listing.id())
+                        + " were defined through another API: only the status passing is supported");
+            }
+            return completedFuture(true);
+        }
+        boolean due = authorized.readView().state().timeMillis()
+                        - listing.view().instance().modifiedAtMillis()
+                >= OUTPUT_INTERVAL_MILLIS;
+        if (check.status() == status && (!due || check.output().equals(output))) {
+            return completedFuture(true);
+        }
+        return registrations.reportCheck(
+                call.caller(),
+                null,
+                new ReportCheck(listing.key(), listing.leaseId(), check.name(), status, output, null));
+    }
+
+    private CompletableFuture<Void> renew(ConsulRequest call, ConsulInstance listing) {
+        return registrations
+                .renew(call.caller(), new long[] {listing.leaseId()})
+                .thenAccept(renewed -> {
+                    if (!renewed.exceptions().unknown().isEmpty()
+                            || !renewed.exceptions().replaced().isEmpty()) {
+                        throw new CommandRejectedException(
+                                renewed.position(), RejectionReason.LEASE_UNKNOWN, 0); // the retry determines the cause
+                    }
+                });
+    }
+}

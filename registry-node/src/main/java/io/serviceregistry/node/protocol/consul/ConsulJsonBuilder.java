@@ -1,0 +1,126 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Builds the JSON objects of Consul API responses. Arrays and maps are never {@code null}. */
+public record ConsulJsonBuilder(String datacenter) {
+    private static final JsonMapper JSON = new JsonMapper();
+
+    public static ObjectNode object() {
+        return JSON.createObjectNode();
+    }
+
+    /** Returns the JSON of a Consul node. The registry does not store nodes separately, so their indexes are always 1. */
+    ObjectNode node(ConsulInstanceData.Node node) {
+        ObjectNode json = object().put(
+                        "ID",
+                        UUID.nameUUIDFromBytes(node.name().getBytes(UTF_8)).toString())
+                .put("Node", node.name())
+                .put("Address", node.address())
+                .put("Datacenter", datacenter);
+        // The kiwi Consul client finds no instances without a wan address.
+        json.putObject("TaggedAddresses").put("lan", node.address()).put("wan", node.address());
+        node.meta().forEach(json.putObject("Meta")::put);
+        return json.put("CreateIndex", 1).put("ModifyIndex", 1);
+    }
+
+    ObjectNode service(ConsulCatalog catalog, ConsulInstance listing) {
+        return withIndexes(definition(catalog, listing).put("Datacenter", datacenter), listing);
+    }
+
+    /** Returns a service definition in the form that {@code catalog/register} accepts. */
+    public static ObjectNode definition(ConsulCatalog catalog, ConsulInstance listing) {
+        ConsulInstanceData.Service service = listing.document().service();
+        ConsulWeights weights = catalog.weights(listing);
+        ObjectNode json = object().put("ID", service.id())
+                .put("Service", listing.name())
+                .put("Kind", "")
+                .put("Address", service.address())
+                .put("Port", service.port())
+                .put("EnableTagOverride", service.tagOverride());
+        service.tags().forEach(json.putArray("Tags")::add);
+        listing.meta().forEach(json.putObject("Meta")::put);
+        json.putObject("Weights").put("Passing", weights.passing()).put("Warning", weights.warning());
+        ObjectNode tagged = json.putObject("TaggedAddresses");
+        service.taggedAddresses()
+                .forEach((name, at) ->
+                        tagged.putObject(name).put("Address", at.host()).put("Port", at.port()));
+        return json;
+    }
+
+    /** Returns an element of {@code catalog/service}, which combines the node and the service in one object. */
+    ObjectNode catalogRow(ConsulCatalog catalog, ConsulInstance listing) {
+        ObjectNode json = node(listing.document().node());
+        json.set("NodeMeta", json.remove("Meta"));
+        definition(catalog, listing)
+                .properties()
+                .forEach(field -> json.set("Service" + field.getKey().replace("Service", "Name"), field.getValue()));
+        return withIndexes(json, listing);
+    }
+
+    /** Returns an element of {@code health/service}. */
+    ObjectNode health(ConsulCatalog catalog, ConsulInstance listing) {
+        ObjectNode json = object();
+        json.set("Node", node(listing.document().node()));
+        json.set("Service", service(catalog, listing));
+        checks(Stream.of(listing)).forEach(json.putArray("Checks")::add);
+        return json;
+    }
+
+    /** Returns the JSON of the instances' checks. A node's maintenance check appears once, even if several of its instances have it. */
+    static Stream<ObjectNode> checks(Stream<ConsulInstance> listings) {
+        Set<String> nodesInMaintenance = new HashSet<>();
+        return listings.flatMap(listing -> listing.checks().stream()
+                .filter(check -> !isNodeCheck(check) || nodesInMaintenance.add(listing.node()))
+                .map(check -> check(listing, check)));
+    }
+
+    static ObjectNode byField(String field, Stream<ObjectNode> rows) {
+        ObjectNode json = object();
+        rows.forEach(catalogRow -> json.set(catalogRow.path(field).asText(), catalogRow));
+        return json;
+    }
+
+    static ObjectNode check(ConsulInstance listing, ConsulInstance.CheckState check) {
+        ConsulInstanceData.CheckLabel label = check.label();
+        boolean nodeCheck = isNodeCheck(check);
+        ObjectNode json = object().put("Node", listing.node())
+                .put("CheckID", label.id())
+                .put("Name", label.name())
+                .put("Status", ConsulInstance.statusName(check.status()))
+                .put("Notes", label.notes())
+                .put("Output", check.output())
+                .put("ServiceID", nodeCheck ? "" : listing.id())
+                .put("ServiceName", nodeCheck ? "" : listing.name())
+                .put("Type", label.type());
+        (nodeCheck ? List.<String>of() : listing.document().service().tags())
+                .forEach(json.putArray("ServiceTags")::add);
+        json.putObject("Definition");
+        return withIndexes(json, listing);
+    }
+
+    static boolean isNodeCheck(ConsulInstance.CheckState check) {
+        return check.label().type().equals(ConsulInstance.MAINTENANCE)
+                && check.label().id().equals(ConsulInstance.NODE_MAINTENANCE);
+    }
+
+    private static ObjectNode withIndexes(ObjectNode json, ConsulInstance listing) {
+        Instance instance = listing.view().instance();
+        return json.put("CreateIndex", BlockingQueryTopic.indexOf(instance.registeredRevision()))
+                .put("ModifyIndex", BlockingQueryTopic.indexOf(instance.modifiedRevision()));
+    }
+}

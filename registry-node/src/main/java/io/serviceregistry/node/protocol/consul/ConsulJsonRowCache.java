@@ -1,0 +1,103 @@
+package io.serviceregistry.node.protocol.consul;
+
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.protocol.common.InstanceEncodingCache;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Caches the encoded JSON of each instance for Consul's lists of services and checks, so that a change re-encodes only the affected
+ * instance. Thread-safe.
+ */
+final class ConsulJsonRowCache {
+    /** Each of the cache's two generations may use the heap size divided by this: about 12,000 instances with a 512 MiB heap. */
+    private static final int HEAP_DIVISOR = 32;
+
+    private static final long MAX_GENERATION_BYTES = 128 << 20;
+
+    /** Approximate object overhead in bytes of a row, tag or metadata entry, excluding its text. */
+    private static final int OBJECT_BYTES = 64;
+
+    /** The Consul endpoint for which a JSON row is encoded. */
+    enum RowType {
+        /** {@code catalog/service}: one row for each instance. */
+        CATALOG,
+        /** {@code health/service}: one row for each instance. */
+        HEALTH,
+        /** {@code health/checks} and {@code health/state}: one row for each check. */
+        CHECKS
+    }
+
+    /**
+     * One encoded element of a JSON array.
+     *
+     * @param status the status of the check, or the worst status of the instance's checks
+     * @param nodeCheck true for the maintenance check of a Consul node, which each of its instances repeats
+     */
+    @SuppressWarnings("ArrayRecordComponent") // rows are never compared
+    record Row(byte[] json, CheckStatus status, boolean nodeCheck) {}
+
+    /** The encoded JSON rows of an instance, with the Consul node and tags by which queries filter instances. */
+    record EncodedInstance(ConsulInstanceData.Node node, List<String> tags, List<Row> rows) {
+        private int bytes() {
+            int bytes = 3 * OBJECT_BYTES + node.name().length() + node.address().length();
+            for (Row row : rows) {
+                bytes += OBJECT_BYTES + row.json().length;
+            }
+            for (String tag : tags) {
+                bytes += OBJECT_BYTES + tag.length();
+            }
+            for (Map.Entry<String, String> pair : node.meta().entrySet()) {
+                bytes += 2 * OBJECT_BYTES
+                        + pair.getKey().length()
+                        + pair.getValue().length();
+            }
+            return bytes;
+        }
+    }
+
+    /** The cache key. The {@link ConsulWeights} of an instance depend on whether any weight in its service is not a multiple of 100. */
+    private record Key(InstanceKey instance, RowType type, boolean fineWeights) {}
+
+    private final ConsulJsonBuilder jsonBuilder;
+    private final InstanceEncodingCache<Key, EncodedInstance> cache = new InstanceEncodingCache<>(
+            Math.min(MAX_GENERATION_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR), EncodedInstance::bytes);
+
+    ConsulJsonRowCache(ConsulJsonBuilder jsonBuilder) {
+        this.jsonBuilder = jsonBuilder;
+    }
+
+    /** Returns the encoded rows of an instance, which must come from the catalog's view. */
+    EncodedInstance of(ConsulCatalog catalog, InstanceView instance, RowType type) {
+        InstanceKey key = instance.instance().key();
+        return cache.get(
+                new Key(key, type, catalog.hasFineWeights(key.service())),
+                instance,
+                changed -> encode(catalog, ConsulInstance.of(changed), type));
+    }
+
+    private EncodedInstance encode(ConsulCatalog catalog, ConsulInstance listing, RowType type) {
+        List<Row> rows = switch (type) {
+            case CATALOG ->
+                List.of(new Row(
+                        ConsulResponses.bytes(jsonBuilder.catalogRow(catalog, listing)), listing.status(), false));
+            case HEALTH ->
+                List.of(new Row(ConsulResponses.bytes(jsonBuilder.health(catalog, listing)), listing.status(), false));
+            case CHECKS ->
+                listing.checks().stream()
+                        .map(check -> new Row(
+                                ConsulResponses.bytes(ConsulJsonBuilder.check(listing, check)),
+                                check.status(),
+                                ConsulJsonBuilder.isNodeCheck(check)))
+                        .toList();
+        };
+        return new EncodedInstance(
+                listing.document().node(), listing.document().service().tags(), rows);
+    }
+}

@@ -1,0 +1,99 @@
+package io.serviceregistry.node.protocol.consul;
+
+import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Implements Consul's maintenance mode by setting the instance's own status to {@code OUT_OF_SERVICE}. A status override would require the
+ * operate permission, and would survive the deregistration that ends maintenance in Consul. Node maintenance is applied to each instance of
+ * the Consul node.
+ */
+record ConsulMaintenanceHandler(
+        ConsulWriteRetrier retrier, RegistrationOperations registrations, AdminOperations administration) {
+    CompletableFuture<Void> setForService(ConsulRequest call) {
+        String reason = reason(call);
+        return retrier.write(call, authorized -> {
+            ConsulInstance listing = ConsulRegistrationHandler.requireService(
+                    authorized, call.node().name(), call.name());
+            CompletableFuture<?> set = set(
+                    call,
+                    listing,
+                    new ConsulInstanceData.Maintenance(
+                            reason, listing.maintenance().ofNode()));
+            StatusOverride override = listing.view().override();
+            // A status override on the instance also appears as maintenance, so disabling maintenance clears it if the
+            // caller has the permission.
+            if (!reason.isEmpty()
+                    || override == null
+                    || override.scope().isWide()
+                    || !authorized.may(AccessVerb.OPERATE, listing)) {
+                return set;
+            }
+            return set.thenCompose(done -> administration.clearOverride(call.caller(), null, override.scope()));
+        });
+    }
+
+    CompletableFuture<Void> setForNode(ConsulRequest call) {
+        String reason = reason(call);
+        return retrier.write(call, authorized -> {
+            List<ConsulInstance> listings =
+                    authorized.requireWritableNode(call, call.node().name()).toList();
+            if (listings.isEmpty() && !reason.isEmpty()) {
+                throw ConsulApiException.invalid(
+                        "The node " + MessageEscaper.quote(call.node().name())
+                                + " has no services; maintenance of an empty node is not supported");
+            }
+            return ConsulWriteRetrier.sequentially(
+                    listings.stream(),
+                    each -> set(
+                            call,
+                            each,
+                            new ConsulInstanceData.Maintenance(
+                                    each.maintenance().ofService(), reason)));
+        });
+    }
+
+    private CompletableFuture<?> set(
+            ConsulRequest call, ConsulInstance listing, ConsulInstanceData.Maintenance maintenance) {
+        listing.requireNotCopied();
+        return registrations.update(
+                call.caller(),
+                null,
+                new UnvalidatedUpdate(
+                        listing.key(),
+                        listing.leaseId(),
+                        listing.view().instance().modifiedRevision(),
+                        maintenance.equals(listing.maintenance())
+                                ? listing.spec().status()
+                                : maintenance.status(),
+                        null,
+                        null,
+                        null,
+                        listing.isConsulRegistered()
+                                ? listing.document().with(maintenance).toOrigin()
+                                : null));
+    }
+
+    /** Returns the requested maintenance reason, or an empty string if the request disables maintenance. */
+    private static String reason(ConsulRequest call) {
+        if (call.parameter("enable").isEmpty()) {
+            throw ConsulApiException.invalid("Missing value for enable");
+        }
+        String given = ConsulCheckDefinition.truncate(call.parameter("reason"));
+        if (!call.flag("enable")) {
+            return "";
+        }
+        return given.isEmpty() ? "Maintenance mode is enabled, but no reason was provided." : given;
+    }
+}

@@ -1,0 +1,153 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.QueryParams;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.http.HttpCallerResolver;
+import io.serviceregistry.node.protocol.http.HttpRoutes;
+import io.serviceregistry.node.protocol.http.LenientQueryString;
+import io.serviceregistry.node.protocol.http.RawRequestPath;
+import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Routes a Consul API request to its {@link ConsulOperation}, and identifies the caller and its Consul node. The node name is the caller's
+ * address, unless the header {@code X-Registry-Node} or the path prefix {@code /_node/NAME} sets one, which is necessary behind NAT or an
+ * untrusted proxy.
+ */
+record ConsulRoutes(List<ConsulOperation> operations, String datacenter) implements HttpRoutes {
+    /**
+     * The path prefixes below {@code /v1/} that are reserved for the Consul API, whether supported or not. {@code /v1/status} itself
+     * belongs to the REST API.
+     */
+    static final List<String> ROOTS = List.of(
+            "agent",
+            "catalog",
+            "health",
+            "status/leader",
+            "status/peers",
+            "kv",
+            "session",
+            "connect",
+            "txn",
+            "event",
+            "acl",
+            "config",
+            "query",
+            "coordinate",
+            "operator",
+            "snapshot",
+            "discovery-chain");
+
+    private static final Pattern PATH = Pattern.compile("(?:/+_node/+([^/]+))?/+v1/+(.*)");
+    private static final Pattern NODE = Pattern.compile("[\\w.:-]{1,128}");
+
+    @Override
+    public void addTo(ServerBuilder server) {
+        HttpService service = (context, request) -> HttpResponse.of(request.aggregate()
+                .thenCompose(aggregated -> completedFuture(aggregated)
+                        .thenCompose(any -> serve(context, aggregated))
+                        .exceptionally(failure -> ConsulApiException.of(failure).toResponse())));
+        server.serviceUnder("/_node/", service);
+        ROOTS.forEach(root -> server.service("/v1/" + root, service).serviceUnder("/v1/" + root + '/', service));
+    }
+
+    /** Returns the part after {@code /v1/} of a Consul API path. */
+    static String pathAfterV1(String path) {
+        return PATH.matcher(path).replaceFirst("$2");
+    }
+
+    static void requireDatacenter(String requested, String local) {
+        if (!requested.isEmpty() && !requested.equalsIgnoreCase(local)) {
+            throw new ConsulApiException(
+                    500,
+                    "No path to datacenter " + MessageEscaper.quote(requested) + ": this is " + local
+                            + " (consul.datacenter)");
+        }
+    }
+
+    private CompletableFuture<HttpResponse> serve(ServiceRequestContext context, AggregatedHttpRequest request) {
+        Matcher parts = PATH.matcher(RawRequestPath.unescape(context.rawPath()));
+        if (!parts.matches()) {
+            throw new ConsulApiException(404, "No such path (expected: /v1/... or /_node/NAME/v1/...)");
+        }
+        String path = parts.group(2);
+        List<ConsulOperation> atPath =
+                operations.stream().filter(each -> each.matches(path)).toList();
+        if (atPath.isEmpty()) {
+            throw unsupported(request.method(), path);
+        }
+        ConsulOperation operation = atPath.stream()
+                .filter(each -> each.path().equals(atPath.get(0).path()) && each.acceptsMethod(request.headers()))
+                .findFirst()
+                .orElse(atPath.get(0));
+        RequestMetricsDecorator.setOperation(context, operation.toString());
+        if (!operation.acceptsMethod(request.headers())) {
+            context.setAdditionalResponseHeader("allow", operation.method().name());
+            throw new ConsulApiException(405, "method " + request.method() + " not allowed");
+        }
+        String name = RawRequestPath.decodeSegment(
+                path.substring(Math.min(path.length(), operation.path().length())));
+        if (operation.hasNameParameter() && name.isEmpty() && !operation.path().equals("kv/")) {
+            throw ConsulApiException.invalid("Missing name or ID (expected: " + operation + ')');
+        }
+        QueryParams query = LenientQueryString.parse(context);
+        ApiCaller caller = caller(context, query, request.headers());
+        String node = parts.group(1) == null
+                ? request.headers().get("x-registry-node", "")
+                : RawRequestPath.decodeSegment(parts.group(1));
+        ConsulRequest call =
+                new ConsulRequest(context, request, query, caller, node(node, caller), operation.path(), name);
+        requireLocalTarget(call);
+        return operation.handler().apply(call);
+    }
+
+    /** Returns the error for an unsupported path. Avoids status 405, whose body python-consul tries to parse as JSON. */
+    private static ConsulApiException unsupported(HttpMethod method, String path) {
+        return new ConsulApiException(
+                method == HttpMethod.GET ? 404 : 400,
+                MessageEscaper.quote("/v1/" + path) + " is not supported by this registry");
+    }
+
+    /** Identifies the caller by its token. A blank {@code token} parameter counts as absent, because clients without a token send one. */
+    private static ApiCaller caller(ServiceRequestContext context, QueryParams query, RequestHeaders headers) {
+        String token = query.get("token", "");
+        return HttpCallerResolver.ofCompatibilityApi(
+                context, token.isBlank() ? String.join(",", headers.getAll("x-consul-token")) : token);
+    }
+
+    private static ConsulInstanceData.Node node(String name, ApiCaller caller) {
+        if (!name.isEmpty() && !NODE.matcher(name).matches()) {
+            throw ConsulApiException.invalid("Invalid node name: " + MessageEscaper.quote(name)
+                    + " (expected: 1 to 128 of A-Z a-z 0-9 . _ : -)");
+        }
+        // Strip the IPv6 zone id, which is meaningful only on this machine.
+        String address = caller.address().replaceFirst("%.*", "");
+        return new ConsulInstanceData.Node(name.isEmpty() ? address : name, address, Map.of());
+    }
+
+    private void requireLocalTarget(ConsulRequest call) {
+        requireDatacenter(call.parameter("dc"), datacenter);
+        for (String parameter : List.of("ns", "partition", "peer")) {
+            if (!call.parameters(parameter).stream().allMatch("default"::equals)) {
+                throw ConsulApiException.invalid('?' + parameter + " is not supported by this registry");
+            }
+        }
+    }
+}

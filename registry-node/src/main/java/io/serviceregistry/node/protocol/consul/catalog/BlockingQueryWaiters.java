@@ -1,0 +1,113 @@
+package io.serviceregistry.node.protocol.consul.catalog;
+
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.watch.FairSlotPool;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Tracks the Consul blocking queries that wait on this node. They use no threads, and queries with the same topic and index are checked
+ * together. Thread-safe.
+ */
+public final class BlockingQueryWaiters {
+    private record WaitKey(BlockingQueryTopic topic, long index) {
+        boolean hasChanged(ConsulCatalog catalog) {
+            return topic.unchangedSince(catalog) > index;
+        }
+    }
+
+    private final int max;
+    private final FairSlotPool<CompletableFuture<Void>> slots;
+    private final Map<WaitKey, Set<CompletableFuture<Void>>> waiting = new HashMap<>();
+    private long checkedRevision = -1;
+    private boolean stopped;
+
+    public BlockingQueryWaiters(int max) {
+        this.max = max;
+        this.slots = new FairSlotPool<>(max, displaced -> displaced.completeExceptionally(limitExceeded()));
+    }
+
+    /**
+     * Returns a future that completes when the topic changes after the index. The caller must complete or cancel it on a timeout.
+     *
+     * @param current returns the newest catalog, or empty if the node's state is unusable
+     */
+    public CompletableFuture<Void> add(
+            String caller, BlockingQueryTopic topic, long index, Supplier<Optional<ConsulCatalog>> current) {
+        WaitKey wait = new WaitKey(topic, index);
+        CompletableFuture<Void> woken = new CompletableFuture<>();
+        if (!slots.tryAdd(caller, woken)) {
+            throw limitExceeded();
+        }
+        synchronized (this) {
+            if (stopped) {
+                woken.completeExceptionally(AdmissionControl.stopping());
+            }
+            waiting.computeIfAbsent(wait, any -> new HashSet<>()).add(woken);
+        }
+        var unused = woken.whenComplete((done, failure) -> {
+            slots.remove(caller, woken);
+            remove(wait, woken);
+        });
+        // A change after the caller's read may have been processed before this query was added.
+        if (current.get().map(wait::hasChanged).orElse(true)) {
+            woken.complete(null);
+        }
+        return woken;
+    }
+
+    private ConsulApiException limitExceeded() {
+        return new ConsulApiException(429, "Too many blocking queries on this node; the limit is " + max);
+    }
+
+    void wake(ConsulCatalog catalog) {
+        keysToCheck(catalog.revision()).stream()
+                .filter(wait -> wait.hasChanged(catalog))
+                .forEach(this::complete);
+    }
+
+    /** Wakes all blocking queries. Each repeats admission control, which fails it if the node has stopped serving. */
+    void wakeAll() {
+        all().forEach(this::complete);
+    }
+
+    public void stop() {
+        synchronized (this) {
+            stopped = true;
+        }
+        wakeAll();
+    }
+
+    public int count() {
+        return slots.size();
+    }
+
+    private void complete(WaitKey wait) {
+        waitersFor(wait).forEach(woken -> woken.complete(null));
+    }
+
+    private synchronized List<WaitKey> keysToCheck(long revision) {
+        boolean changed = revision != checkedRevision;
+        checkedRevision = revision;
+        return changed ? all() : List.of();
+    }
+
+    private synchronized List<WaitKey> all() {
+        return List.copyOf(waiting.keySet());
+    }
+
+    private synchronized List<CompletableFuture<Void>> waitersFor(WaitKey wait) {
+        return List.copyOf(waiting.getOrDefault(wait, Set.of()));
+    }
+
+    private synchronized void remove(WaitKey wait, CompletableFuture<Void> woken) {
+        waiting.computeIfPresent(wait, (any, all) -> all.remove(woken) && all.isEmpty() ? null : all);
+    }
+}

@@ -1,0 +1,71 @@
+package io.serviceregistry.node.protocol.consul.catalog;
+
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Immutable secondary indexes for the names by which Consul clients address instances, none of which is the registry's instance key.
+ *
+ * @param byId instances by {@linkplain #nodeScopedKey node and} service id
+ * @param byCheck instances by node and check id
+ * @param byLowerCaseName service names by their lower-case form
+ * @param tags tags by service
+ * @param fineWeights the weights that are not multiples of 100, by service
+ * @param withTimers the instances with a check that {@link TtlCheckTimers} expire, all under the empty key
+ */
+public record ConsulCatalogIndexes(
+        CountingMultimap<InstanceKey> byNode,
+        CountingMultimap<InstanceKey> byId,
+        CountingMultimap<InstanceKey> byCheck,
+        CountingMultimap<String> byLowerCaseName,
+        CountingMultimap<String> tags,
+        CountingMultimap<Integer> fineWeights,
+        CountingMultimap<InstanceKey> withTimers) {
+    static final ConsulCatalogIndexes EMPTY = new ConsulCatalogIndexes(
+            new CountingMultimap<>(),
+            new CountingMultimap<>(),
+            new CountingMultimap<>(),
+            new CountingMultimap<>(),
+            new CountingMultimap<>(),
+            new CountingMultimap<>(),
+            new CountingMultimap<>());
+
+    static String nodeScopedKey(String node, String id) {
+        return node.length() + ":" + node + id;
+    }
+
+    Set<InstanceKey> instancesWithTimers() {
+        return withTimers.get("");
+    }
+
+    boolean hasService(String service) {
+        return byLowerCaseName.get(service.toLowerCase(Locale.ROOT)).contains(service);
+    }
+
+    /** Returns a copy with the instance added if {@code delta} is 1, or removed if it is -1. */
+    ConsulCatalogIndexes add(ConsulInstance listing, int delta) {
+        CountingMultimap<InstanceKey> checks = byCheck;
+        for (ConsulInstanceData.CheckLabel label : listing.document().checks()) {
+            checks = checks.add(nodeScopedKey(listing.node(), label.id()), listing.key(), delta);
+        }
+        CountingMultimap<String> tagged = tags;
+        for (String tag : listing.document().service().tags()) {
+            tagged = tagged.add(listing.name(), tag, delta);
+        }
+        int weight = listing.spec().weight();
+        return new ConsulCatalogIndexes(
+                byNode.add(listing.node(), listing.key(), delta),
+                byId.add(nodeScopedKey(listing.node(), listing.id()), listing.key(), delta),
+                checks,
+                byLowerCaseName.add(listing.name().toLowerCase(Locale.ROOT), listing.name(), delta),
+                tagged,
+                ConsulWeights.isFractional(weight) ? fineWeights.add(listing.name(), weight, delta) : fineWeights,
+                listing.document().checks().stream().anyMatch(ConsulInstanceData.CheckLabel::hasTimer)
+                        ? withTimers.add("", listing.key(), delta)
+                        : withTimers);
+    }
+}

@@ -1,0 +1,87 @@
+package io.serviceregistry.node.protocol.consul.catalog;
+
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Updates the Consul catalog and wakes blocking queries when the node's state changes. Schedules nothing while idle, unless an instance has
+ * a check that {@link TtlCheckTimers} expire. Confined to the catalog's thread, except for {@link #onChange}.
+ */
+public final class ConsulCatalogUpdater {
+    private static final long TTL_TICK_MILLIS = 250;
+
+    /**
+     * The pause after a catalog update, as a multiple of the update's duration. An update visits every distinct blocking query, so under
+     * constant change the pause limits updates to a quarter of a core. A change that arrives after the pause is not delayed.
+     */
+    private static final int PAUSE_FACTOR = 3;
+
+    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
+
+    private final ConsulCatalogCache catalogs;
+    private final BlockingQueryWaiters waiters;
+    private final TtlCheckTimers timers;
+    private final ScheduledExecutorService thread;
+    private final Clock clock;
+    private final AtomicBoolean updateScheduled = new AtomicBoolean();
+    private volatile long pauseUntilNanos;
+    private boolean timersScheduled;
+
+    public ConsulCatalogUpdater(
+            ConsulCatalogCache catalogs,
+            BlockingQueryWaiters waiters,
+            TtlCheckTimers timers,
+            ScheduledExecutorService thread,
+            Clock clock) {
+        this.catalogs = catalogs;
+        this.waiters = waiters;
+        this.timers = timers;
+        this.thread = thread;
+        this.clock = clock;
+        this.pauseUntilNanos = clock.monotonicNanos();
+    }
+
+    /** Schedules a catalog update unless one is already pending. Never blocks or throws. */
+    public void onChange() {
+        if (updateScheduled.compareAndSet(false, true)) {
+            schedule(this::update, pauseUntilNanos - clock.monotonicNanos());
+        }
+    }
+
+    private void update() {
+        updateScheduled.set(false);
+        long startNanos = clock.monotonicNanos();
+        catalogs.update(waiters);
+        long endNanos = clock.monotonicNanos();
+        pauseUntilNanos = endNanos + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (endNanos - startNanos));
+        if (!timersScheduled && hasTimers()) {
+            tickTimers();
+        }
+    }
+
+    private void tickTimers() {
+        timersScheduled = hasTimers();
+        if (timersScheduled) {
+            schedule(this::tickTimers, TimeUnit.MILLISECONDS.toNanos(TTL_TICK_MILLIS));
+        }
+        catalogs.findCurrent().ifPresent(timers::tick);
+    }
+
+    private boolean hasTimers() {
+        return catalogs.findCurrent()
+                .filter(catalog -> !catalog.indexes().instancesWithTimers().isEmpty())
+                .isPresent();
+    }
+
+    private void schedule(Runnable task, long delayNanos) {
+        try {
+            var unused = thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            // The node is stopping, and has already completed all blocking queries.
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.serviceregistry.node.protocol.consul.catalog;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.sync.consul.ConsulBridge;
+import io.serviceregistry.node.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Expires the Consul TTL checks that are not backed by their instance's lease. An instance has one lease of at most a day, but a Consul
+ * service may have several TTL checks of any length.
+ *
+ * <p>Each heartbeat of such a check increments a counter in the instance's {@link ConsulInstanceData}. Every node that serves the Consul API measures
+ * how long the counter has been unchanged, and marks the check critical on condition that the instance is unchanged. So a lagging or
+ * restarted node expires a check late, never early. Confined to the catalog's thread.
+ */
+public final class TtlCheckTimers {
+    /**
+     * After a leader election, a TTL check gets a grace period of its TTL, up to this limit, so that its client can reach the new leader.
+     */
+    private static final long MAX_GRACE_MILLIS = 60_000;
+
+    /** Maximum number of concurrent writes that expire checks. Further checks are expired at the next tick. */
+    private static final int MAX_CONCURRENT_WRITES = 256;
+
+    /** The time at which this node first saw the current heartbeat count of each TTL check of an instance. */
+    private record InstanceTimers(ConsulInstance listing, Map<ConsulInstanceData.CheckLabel, Long> sinceNanos) {}
+
+    private final RegistrationOperations registrations;
+    private final ConsensusView consensus;
+    private final Clock clock;
+    private final Map<InstanceKey, InstanceTimers> timers = new HashMap<>();
+    private final Semaphore writes = new Semaphore(MAX_CONCURRENT_WRITES);
+    private long term = -1;
+    private long leaderSinceNanos;
+
+    public TtlCheckTimers(RegistrationOperations registrations, ConsensusView consensus, Clock clock) {
+        this.registrations = registrations;
+        this.consensus = consensus;
+        this.clock = clock;
+    }
+
+    void tick(ConsulCatalog catalog) {
+        long nowNanos = clock.monotonicNanos();
+        if (consensus.leaderId().isEmpty() || consensus.term() != term) {
+            term = consensus.term();
+            leaderSinceNanos = nowNanos;
+        }
+        Set<InstanceKey> keys = catalog.indexes().instancesWithTimers();
+        timers.keySet().retainAll(keys);
+        for (InstanceKey key : keys) {
+            catalog.view().find(key).ifPresent(view -> expireOverdue(track(view, nowNanos), nowNanos));
+        }
+    }
+
+    private InstanceTimers track(InstanceView view, long nowNanos) {
+        InstanceTimers known = timers.get(view.instance().key());
+        if (known != null
+                && known.listing().view().instance().modifiedRevision()
+                        == view.instance().modifiedRevision()) {
+            return known;
+        }
+        ConsulInstance listing = ConsulInstance.of(view);
+        Map<ConsulInstanceData.CheckLabel, Long> before =
+                known != null && known.listing().leaseId() == listing.leaseId() ? known.sinceNanos() : Map.of();
+        InstanceTimers current = new InstanceTimers(listing, new HashMap<>());
+        listing.document().checks().stream()
+                .filter(ConsulInstanceData.CheckLabel::hasTimer)
+                .forEach(label -> current.sinceNanos().put(label, before.getOrDefault(label, nowNanos)));
+        timers.put(listing.key(), current);
+        return current;
+    }
+
+    /** Expires at most one overdue check of the instance, because each write changes the revision that the next one would expect. */
+    private void expireOverdue(InstanceTimers instance, long nowNanos) {
+        ConsulInstance listing = instance.listing();
+        instance.sinceNanos().entrySet().stream()
+                .filter(timer -> isOverdue(timer.getKey().ttlMillis(), timer.getValue(), nowNanos))
+                .map(Map.Entry::getKey)
+                .filter(label -> listing.findCheck(label)
+                        .filter(check -> check.status() != CheckStatus.CRITICAL)
+                        .isPresent())
+                .findAny()
+                .ifPresent(label -> expire(listing, label));
+    }
+
+    private boolean isOverdue(long ttlMillis, long sinceNanos, long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos) > ttlMillis
+                && TimeUnit.NANOSECONDS.toMillis(nowNanos - leaderSinceNanos) > Math.min(ttlMillis, MAX_GRACE_MILLIS);
+    }
+
+    /** Marks a check as critical. Failures are ignored: another node was faster, a heartbeat arrived, or the next tick retries. */
+    private void expire(ConsulInstance listing, ConsulInstanceData.CheckLabel label) {
+        if (writes.tryAcquire()) {
+            var unused = completedFuture(listing)
+                    .thenCompose(expiring -> registrations.update(
+                            ConsulBridge.INTERNAL_CALLER,
+                            null,
+                            expiring.checkUpdate(label, CheckStatus.CRITICAL, ConsulInstance.TTL_EXPIRED)))
+                    .whenComplete((done, failure) -> writes.release());
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.serviceregistry.node.protocol.consul.model;
+
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.http.ProblemDetails;
+import io.serviceregistry.node.protocol.http.ProblemMapper;
+import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.replication.NotProposedException;
+import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+
+/** An error in Consul's format: an HTTP status and one line of plain text. */
+public final class ConsulApiException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** Maps patterns of the registry's field paths to Consul's field names, for error messages. No path matches two patterns. */
+    private static final Map<String, String> FIELDS = Map.of(
+            "key\\.service", "Name",
+            "key\\.instance_id", "ID",
+            "endpoints\\[0]\\.uri", "Address",
+            "metadata.*", "Meta",
+            "checks|endpoints", "Checks",
+            "checks.*\\.path|endpoints\\[[1-9].*", "check target",
+            "checks.*\\.method", "check Method",
+            "checks.*\\.headers.*", "check Header",
+            "checks.*\\.successes", "check SuccessBeforePassing",
+            "checks.*\\.failures", "check FailuresBeforeCritical");
+
+    private final int status;
+
+    public ConsulApiException(int status, String text) {
+        super(text, null, false, false);
+        this.status = status;
+    }
+
+    public static ConsulApiException invalid(String text) {
+        return new ConsulApiException(400, text);
+    }
+
+    /** Returns Consul's 404 error for an unknown id. {@code kind} is {@code service} or {@code check}. */
+    public static ConsulApiException unknown(String kind, String id) {
+        return new ConsulApiException(
+                404,
+                "Unknown %s ID %s. Ensure that the %s ID is passed, not the %s name."
+                        .formatted(kind, MessageEscaper.quote(id), kind, kind));
+    }
+
+    /** Converts any exception to a Consul error. Consul clients retry after a 500, and handle neither 401 nor 503. */
+    public static ConsulApiException of(Throwable thrown) {
+        Throwable cause = ApiErrors.cause(thrown);
+        if (cause instanceof ConsulApiException apiError) {
+            return apiError;
+        }
+        if (cause instanceof FieldValidationException invalidField) {
+            String path = invalidField.field().replaceFirst("^instance\\.", "");
+            if (path.equals("origin.document") && invalidField.rule().endsWith(" bytes")) {
+                return invalid("Invalid service: Tags, Meta, TaggedAddresses and the names and Notes of checks exceed "
+                        + InstanceOrigin.MAX_DOCUMENT_BYTES + " bytes in all");
+            }
+            for (Map.Entry<String, String> field : FIELDS.entrySet()) {
+                if (path.matches(field.getKey())) {
+                    return invalid("Invalid "
+                            + invalidField.withField(field.getValue()).getMessage());
+                }
+            }
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return new ConsulApiException(429, "Too many pending requests, or the node is stopping");
+        }
+        if (cause instanceof NoQuorumException
+                || (cause instanceof NotProposedException not
+                        && not.reason() == NotProposedException.Reason.NO_LEADER)) {
+            return new ConsulApiException(500, "No cluster leader");
+        }
+        ProblemDetails problem = ProblemMapper.of(cause, ApiErrors.CallKind.READ);
+        if (cause instanceof AuthorizationException) {
+            return new ConsulApiException(403, "Permission denied: " + problem.detail());
+        }
+        return new ConsulApiException(
+                cause instanceof FeatureLevelRequiredException
+                        ? 500
+                        : Math.min(500, problem.status().code()),
+                problem.detail());
+    }
+
+    int status() {
+        return status;
+    }
+
+    public HttpResponse toResponse() {
+        return HttpResponse.of(HttpStatus.valueOf(status), MediaType.PLAIN_TEXT_UTF_8, String.valueOf(getMessage()));
+    }
+}

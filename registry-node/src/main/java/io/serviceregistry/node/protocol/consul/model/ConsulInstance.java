@@ -1,0 +1,223 @@
+package io.serviceregistry.node.protocol.consul.model;
+
+import io.serviceregistry.node.api.validation.ParsedEndpoint;
+import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.StatusOverride;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A registry instance as the Consul API presents it, regardless of the protocol through which it was registered. */
+public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
+    public static final String SERVICE_MAINTENANCE = "_service_maintenance:";
+    public static final String NODE_MAINTENANCE = "_node_maintenance";
+    public static final String MAINTENANCE = "maintenance";
+    public static final String TTL_EXPIRED = "TTL expired";
+
+    /** A health check with its current status and output. */
+    public record CheckState(ConsulInstanceData.CheckLabel label, CheckStatus status, String output) {}
+
+    public static ConsulInstance of(InstanceView view) {
+        return new ConsulInstance(view, ConsulInstanceData.of(view.instance().spec()));
+    }
+
+    public InstanceSpec spec() {
+        return view.instance().spec();
+    }
+
+    public InstanceKey key() {
+        return spec().key();
+    }
+
+    public long leaseId() {
+        return view.instance().leaseId();
+    }
+
+    /** Returns the service name as Consul clients see it, without the registry's escapes. */
+    public String name() {
+        return ConsulServiceNames.toConsul(key().service().service());
+    }
+
+    public String node() {
+        return document.node().name();
+    }
+
+    public String id() {
+        return document.service().id();
+    }
+
+    public boolean isConsulRegistered() {
+        return spec().origin().protocol().equals(ConsulInstanceData.PROTOCOL);
+    }
+
+    public boolean isGuest() {
+        return document.node().guest();
+    }
+
+    /** Throws if the bridge copied this instance from Consul, because the bridge would revert any change. */
+    public void requireNotCopied() {
+        if (document.copied()) {
+            throw ConsulApiException.invalid(
+                    "The service " + MessageEscaper.quote(id()) + " is registered in Consul: change it there");
+        }
+    }
+
+    /** Returns the metadata as it was registered, including the entries that did not fit into the instance's metadata. */
+    SortedMap<String, String> registeredMeta() {
+        SortedMap<String, String> meta = new TreeMap<>(document.extraMeta());
+        meta.putAll(spec().metadata());
+        return meta;
+    }
+
+    /** Returns the {@code Meta} field, with the {@code zone} and {@code secure} entries from which Spring reads the zone and scheme. */
+    public SortedMap<String, String> meta() {
+        SortedMap<String, String> meta = registeredMeta();
+        if (!spec().zone().isEmpty()) {
+            meta.putIfAbsent("zone", spec().zone());
+        }
+        if (!spec().endpoints().isEmpty()
+                && ParsedEndpoint.of(spec().endpoints().get(0).uri()).scheme().equals("https")) {
+            meta.putIfAbsent("secure", "true");
+        }
+        return meta;
+    }
+
+    /**
+     * Returns the maintenance reasons. The instance's status decides whether it is in maintenance, because another protocol may have
+     * changed the status after the reasons were stored.
+     */
+    public ConsulInstanceData.Maintenance maintenance() {
+        if (!isMaintenance(spec().status())) {
+            return ConsulInstanceData.Maintenance.NONE;
+        }
+        return document.maintenance().equals(ConsulInstanceData.Maintenance.NONE)
+                ? new ConsulInstanceData.Maintenance(statusName(spec().status()), "")
+                : document.maintenance();
+    }
+
+    /** Returns the registry check for a Consul check, or empty if it was removed through another protocol. */
+    public Optional<HealthCheck> findCheck(ConsulInstanceData.CheckLabel label) {
+        int position = document.checks().indexOf(label);
+        return spec().checks().stream()
+                .filter(check -> position >= 0 && check.name().equals(label.key(position)))
+                .findAny();
+    }
+
+    /**
+     * Returns the checks to present to Consul clients. There is at least one, as fabio requires, and their worst status matches the
+     * instance's status in the other protocols.
+     */
+    public List<CheckState> checks() {
+        List<CheckState> checks = new ArrayList<>();
+        for (ConsulInstanceData.CheckLabel label : document.checks()) {
+            findCheck(label).ifPresent(check -> checks.add(checkState(label, check)));
+        }
+        CheckState overall = overallCheck(checks.isEmpty() ? "service:" + id() : "service:" + id() + ":status");
+        if (checks.isEmpty() || overall.status().compareTo(worst(checks)) > 0) {
+            checks.add(overall);
+        }
+        StatusOverride override = view.override();
+        String reason = override == null ? maintenance().ofService() : override.reason();
+        if (override != null || !reason.isEmpty()) {
+            checks.add(maintenanceCheck(SERVICE_MAINTENANCE + id(), "Service Maintenance Mode", reason));
+        }
+        if (!maintenance().ofNode().isEmpty()) {
+            // Clients apply a node check to all services of the node, so a registrant without the permission for the
+            // node gets a service check instead.
+            checks.add(maintenanceCheck(
+                    isGuest() ? NODE_MAINTENANCE + ':' + id() : NODE_MAINTENANCE,
+                    "Node Maintenance Mode",
+                    maintenance().ofNode()));
+        }
+        return checks;
+    }
+
+    public CheckStatus status() {
+        return worst(checks());
+    }
+
+    CheckState checkState(ConsulInstanceData.CheckLabel label, HealthCheck check) {
+        return label.type().equals(ConsulInstanceData.CheckLabel.TTL) && !label.hasTimer() && isExpired()
+                ? expired(label)
+                : new CheckState(label, check.status(), check.output());
+    }
+
+    /**
+     * Returns the update that sets the result of a TTL check with its own timer and restarts the timer. The update is conditional on the
+     * instance's current revision.
+     */
+    public UnvalidatedUpdate checkUpdate(ConsulInstanceData.CheckLabel label, CheckStatus status, String output) {
+        String name = label.key(document.checks().indexOf(label));
+        List<HealthCheck> checks = spec().checks().stream()
+                .map(check ->
+                        check.name().equals(name) ? check.withResult(status, output, HealthCheck.NO_TIMESTAMP) : check)
+                .toList();
+        return new UnvalidatedUpdate(
+                key(),
+                leaseId(),
+                view.instance().modifiedRevision(),
+                null,
+                null,
+                checks,
+                null,
+                document.withHeartbeat(label).toOrigin());
+    }
+
+    public static String statusName(Enum<?> status) {
+        return status.name().toLowerCase(Locale.ROOT);
+    }
+
+    private CheckState overallCheck(String checkId) {
+        ConsulInstanceData.CheckLabel label = new ConsulInstanceData.CheckLabel(
+                checkId,
+                "Service '" + name() + "' check",
+                "",
+                spec().ttlMillis() == InstanceSpec.NO_TTL ? "" : ConsulInstanceData.CheckLabel.TTL,
+                false);
+        if (isExpired()) {
+            return expired(label);
+        }
+        if (spec().status() != DeclaredStatus.UP && !isMaintenance(spec().status())) {
+            return new CheckState(label, CheckStatus.CRITICAL, statusName(spec().status()));
+        }
+        return spec().checks().stream()
+                .max(Comparator.comparing(HealthCheck::status))
+                .map(check -> checkState(label, check))
+                .orElse(new CheckState(label, CheckStatus.PASSING, ""));
+    }
+
+    private boolean isExpired() {
+        return view.instance().expired() && !view.preserved();
+    }
+
+    private static boolean isMaintenance(DeclaredStatus status) {
+        return status == DeclaredStatus.OUT_OF_SERVICE || status == DeclaredStatus.DRAINING;
+    }
+
+    private static CheckState expired(ConsulInstanceData.CheckLabel label) {
+        return new CheckState(label, CheckStatus.CRITICAL, TTL_EXPIRED);
+    }
+
+    private static CheckState maintenanceCheck(String id, String name, String reason) {
+        return new CheckState(
+                new ConsulInstanceData.CheckLabel(id, name, reason, MAINTENANCE, false), CheckStatus.CRITICAL, "");
+    }
+
+    private static CheckStatus worst(List<CheckState> checks) {
+        return checks.stream()
+                .map(CheckState::status)
+                .max(Comparator.naturalOrder())
+                .orElse(CheckStatus.PASSING);
+    }
+}

@@ -1,0 +1,159 @@
+package io.serviceregistry.node.protocol.consul.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.protocol.http.json.IntegerParser;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Reads a JSON object as Consul clients write it: field names ignore case and underscores, and {@code null} means absent. A value of the
+ * wrong type causes a {@link ConsulApiException}. Not thread-safe.
+ */
+public final class ConsulJsonObject {
+    private final Map<String, Map.Entry<String, JsonNode>> fields = new LinkedHashMap<>();
+    private final Set<String> read = new HashSet<>();
+
+    public ConsulJsonObject(String name, JsonNode json) {
+        expect(name, json, JsonNode::isObject, "an object").properties().stream()
+                .filter(field -> !field.getValue().isNull())
+                .forEach(field -> fields.put(normalize(field.getKey()), field));
+    }
+
+    /** Returns the value of a string field, or an empty string if it is absent. */
+    public String text(String name) {
+        return text(name, value(name));
+    }
+
+    public String text(String name, String whenEmpty) {
+        String text = text(name);
+        return text.isEmpty() ? whenEmpty : text;
+    }
+
+    public boolean flag(String name) {
+        return expect(name, value(name), JsonNode::isBoolean, "true or false").asBoolean();
+    }
+
+    /** Returns the value of an integer field, which must be in 0..65535. That range covers all ports, weights and counts. */
+    int number(String name, int defaultValue) {
+        JsonNode value = value(name);
+        return value.isMissingNode()
+                ? defaultValue
+                : IntegerParser.parse(value.toString())
+                        .filter(number -> number.signum() >= 0 && number.bitLength() <= 16)
+                        .orElseThrow(() -> typeError(name, value, "a number of 0..65535"))
+                        .intValue();
+    }
+
+    /** Returns a duration field in milliseconds, or 0 if it is absent. As in Go, a bare number means nanoseconds. */
+    long millis(String name) {
+        JsonNode value = value(name);
+        return GoDurationParser.millis(name, value.isIntegralNumber() ? value.asText() + "ns" : text(name, "0"));
+    }
+
+    public ConsulJsonObject object(String name) {
+        return new ConsulJsonObject(name, value(name));
+    }
+
+    List<String> texts(String name) {
+        return list(name, value(name), ConsulJsonObject::text);
+    }
+
+    /** Returns the objects of an array field, omitting those that have only empty values. */
+    public List<ConsulJsonObject> objects(String name) {
+        return list(name, value(name), ConsulJsonObject::new).stream()
+                .filter(each -> !each.isEmpty())
+                .toList();
+    }
+
+    /** Returns an object field as a map whose keys are kept exactly as the client wrote them. */
+    public <T> SortedMap<String, T> map(String name, BiFunction<String, JsonNode, T> reader) {
+        SortedMap<String, T> map = new TreeMap<>();
+        expect(name, value(name), JsonNode::isObject, "an object")
+                .properties()
+                .forEach(field -> map.put(field.getKey(), reader.apply(name, field.getValue())));
+        return map;
+    }
+
+    /** Returns true if the field has a value other than empty, zero or false. Clients send all fields that they support, mostly empty. */
+    boolean has(String name) {
+        return isNonEmpty(value(name));
+    }
+
+    /** Returns true if the field is present and not null, even if it is empty. */
+    boolean isPresent(String name) {
+        return !value(name).isMissingNode();
+    }
+
+    public boolean isEmpty() {
+        return fields.values().stream().noneMatch(field -> isNonEmpty(field.getValue()));
+    }
+
+    /** Throws if a non-empty field was neither read nor listed as an argument, because the client would assume that it takes effect. */
+    public void requireAllRead(String... ignored) {
+        Stream.of(ignored).map(ConsulJsonObject::normalize).forEach(read::add);
+        // Clients written for Consul Enterprise send "default" as the namespace and the partition.
+        Stream.of("namespace", "partition")
+                .filter(name -> fields.containsKey(name)
+                        && fields.get(name).getValue().asText().equals("default"))
+                .forEach(read::add);
+        fields.forEach((name, field) -> {
+            if (!read.contains(name) && isNonEmpty(field.getValue())) {
+                throw ConsulApiException.invalid(
+                        "The field " + MessageEscaper.quote(field.getKey()) + " is not supported by this registry");
+            }
+        });
+    }
+
+    public static String text(String name, JsonNode value) {
+        return expect(name, value, JsonNode::isTextual, "a string").isTextual() ? value.textValue() : "";
+    }
+
+    public static <T> List<T> list(String name, JsonNode value, BiFunction<String, JsonNode, T> reader) {
+        List<T> list = new ArrayList<>();
+        expect(name, value, JsonNode::isArray, "an array").forEach(each -> list.add(reader.apply(name, each)));
+        return list;
+    }
+
+    private JsonNode value(String name) {
+        read.add(normalize(name));
+        Map.Entry<String, JsonNode> field = fields.get(normalize(name));
+        return field == null ? MissingNode.getInstance() : field.getValue();
+    }
+
+    private static boolean isNonEmpty(JsonNode value) {
+        for (JsonNode part : value) {
+            if (isNonEmpty(part)) {
+                return true;
+            }
+        }
+        return value.isTextual() ? !value.textValue().isEmpty() : value.booleanValue() || value.doubleValue() != 0;
+    }
+
+    private static JsonNode expect(String name, JsonNode value, Predicate<JsonNode> type, String expected) {
+        if (!value.isMissingNode() && !value.isNull() && !type.test(value)) {
+            throw typeError(name, value, expected);
+        }
+        return value;
+    }
+
+    private static ConsulApiException typeError(String name, JsonNode value, String expected) {
+        return ConsulApiException.invalid("Request decode failed: " + name + ": "
+                + MessageEscaper.quote(value.toString()) + " (expected: " + expected + ')');
+    }
+
+    private static String normalize(String name) {
+        return name.replace("_", "").toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,299 @@
+package io.serviceregistry.node.protocol.consul.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.serviceregistry.node.api.validation.InstanceSanitizer;
+import io.serviceregistry.node.api.validation.LeaseOptions;
+import io.serviceregistry.node.api.validation.UnvalidatedInstance;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.sync.consul.ExportedConsulService;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A Consul service registration with its checks, which can be converted to a registry instance. */
+public record ConsulRegistration(
+        ConsulInstanceData.Node node,
+        String name,
+        ConsulInstanceData.Service service,
+        Map<String, String> meta,
+        List<ConsulCheckDefinition> checks,
+        ConsulInstanceData.Maintenance maintenance) {
+    private static final Pattern ANY_ADDRESS = Pattern.compile("0\\.0\\.0\\.0|[0:]+");
+    private static final Pattern HOST = Pattern.compile("[\\w.~:-]*");
+    private static final Pattern WITH_PORT = Pattern.compile("[^:]*:[^:]*");
+    private static final Pattern UNSAFE_IN_ID = Pattern.compile("[^!-~]+|%");
+
+    /** Parses the body of {@code agent/service/register}. */
+    public static ConsulRegistration ofAgent(ConsulInstanceData.Node node, ConsulJsonObject body) {
+        if (body.text("Name").isEmpty() && (body.has("Service") || body.has("Services"))) {
+            throw ConsulApiException.invalid(
+                    "Missing service name: send the service itself, not the wrapper of an agent config file");
+        }
+        ConsulRegistration withoutChecks = read(node, body.text("Name"), body);
+        List<ConsulJsonObject> given = checksOf(body);
+        List<ConsulCheckDefinition> checks = new ArrayList<>();
+        for (ConsulJsonObject check : given) {
+            String id = "service:" + withoutChecks.service.id() + (given.size() == 1 ? "" : ":" + (checks.size() + 1));
+            checks.add(ConsulCheckDefinition.read(
+                    check, id, "Service '" + withoutChecks.name + "' check", node.address(), false));
+        }
+        body.requireAllRead("Token");
+        requirePathSafe("ID", withoutChecks.service.id());
+        return withoutChecks.with(checks);
+    }
+
+    /** Parses a Consul service definition without its checks. */
+    public static ConsulRegistration read(ConsulInstanceData.Node node, String name, ConsulJsonObject body) {
+        if (name.isEmpty()) {
+            throw ConsulApiException.invalid("Missing service name");
+        }
+        requirePathSafe("Name", name);
+        if (Stream.of("Kind", "Connect", "Proxy").anyMatch(body::has)
+                || body.object("Connect").isPresent("SidecarService")) {
+            throw ConsulApiException.invalid("Connect is not supported by this registry");
+        }
+        ConsulJsonObject weights = body.object("Weights");
+        ConsulInstanceData.Service service = new ConsulInstanceData.Service(
+                body.text("ID", name),
+                serviceAddress(body.text("Address")),
+                body.number("Port", 0),
+                body.texts("Tags"),
+                Math.max(1, weights.number("Passing", 1)),
+                weights.isEmpty() ? 1 : weights.number("Warning", 0),
+                body.flag("EnableTagOverride"),
+                body.map("TaggedAddresses", (field, value) -> address(new ConsulJsonObject(field, value))));
+        return new ConsulRegistration(
+                node,
+                name,
+                service,
+                body.map("Meta", ConsulJsonObject::text),
+                List.of(),
+                ConsulInstanceData.Maintenance.NONE);
+    }
+
+    /** Returns the current registration of an instance, so that it can be registered again with other checks or node data. */
+    public static ConsulRegistration of(ConsulInstance listing) {
+        ConsulInstanceData document = listing.document();
+        if (!listing.isConsulRegistered() || document.copied()) {
+            throw ConsulApiException.invalid("The checks of " + MessageEscaper.quote(listing.id())
+                    + " can only be changed through the API or Consul cluster where it was registered");
+        }
+        return new ConsulRegistration(
+                document.node(),
+                listing.name(),
+                document.service(),
+                listing.registeredMeta(),
+                ConsulCheckDefinition.of(listing),
+                listing.maintenance());
+    }
+
+    /**
+     * Rejects a name or id that could never be addressed in a URL path. Paths lose a trailing slash and surrounding whitespace, and cannot
+     * contain control characters.
+     */
+    static void requirePathSafe(String field, String id) {
+        if (id.endsWith("/")
+                || !id.equals(id.strip())
+                || id.chars().anyMatch(Character::isISOControl)
+                || !UTF_8.newEncoder().canEncode(id)) {
+            throw ConsulApiException.invalid("Invalid " + field + ": " + MessageEscaper.quote(id)
+                    + " (expected: no trailing slash, surrounding whitespace or control characters)");
+        }
+    }
+
+    public static List<ConsulJsonObject> checksOf(ConsulJsonObject body) {
+        return Stream.concat(
+                        Stream.of(body.object("Check")).filter(check -> !check.isEmpty()),
+                        body.objects("Checks").stream())
+                .toList();
+    }
+
+    /**
+     * Validates a service's {@code HostPort} and returns the value to store. Consul clients get a port, scheme or path in it back unchanged;
+     * other protocols get the parsed endpoint.
+     */
+    private static String serviceAddress(String given) {
+        String address = given.strip();
+        String host = host("service", ConsulServiceAddress.of(address).host());
+        return address.equals('[' + host + ']') ? host : address;
+    }
+
+    /** Validates a host and returns it without IPv6 brackets. {@code of} is {@code service} or {@code node}, for the error message. */
+    public static String host(String of, String address) {
+        String host = address.strip().replaceFirst("^\\[(.*)]$", "$1");
+        if (ANY_ADDRESS.matcher(host).matches()
+                || !HOST.matcher(host).matches()
+                || WITH_PORT.matcher(host).matches()) {
+            throw ConsulApiException.invalid("Invalid " + of + " address: " + MessageEscaper.quote(address)
+                    + " (expected: the name or IP address of one host)");
+        }
+        return host;
+    }
+
+    public ConsulRegistration with(List<ConsulCheckDefinition> others) {
+        return new ConsulRegistration(node, name, service, meta, others, maintenance);
+    }
+
+    public ConsulRegistration withNode(ConsulInstanceData.Node other) {
+        return new ConsulRegistration(other, name, service, meta, checks, maintenance);
+    }
+
+    public ConsulRegistration with(ConsulInstanceData.Maintenance other) {
+        return new ConsulRegistration(node, name, service, meta, checks, other);
+    }
+
+    /**
+     * Returns this registration merged with the checks of the previous one. A redefined check keeps its result; any other previous check is
+     * retained if it matches {@code retain}.
+     */
+    public ConsulRegistration mergeChecks(
+            List<ConsulCheckDefinition> previous, Predicate<ConsulCheckDefinition> retain) {
+        Set<String> ids = checks.stream().map(check -> check.label().id()).collect(Collectors.toSet());
+        return with(Stream.concat(
+                        previous.stream()
+                                .filter(retain)
+                                .filter(old -> !ids.contains(old.label().id())),
+                        checks.stream().map(check -> check.withStatusFrom(previous)))
+                .toList());
+    }
+
+    /** Returns the host at which clients reach the service. */
+    public String host() {
+        return service.host(node);
+    }
+
+    InstanceKey key(String namespace) {
+        return InstanceKey.of(
+                namespace,
+                ConsulServiceNames.toRegistry(name),
+                percentEncode(node.name()).replace("/", "%2F") + '/' + percentEncode(service.id()));
+    }
+
+    /**
+     * Converts this registration to a registry instance. Tags and metadata that violate the registry's rules, such as the routing rules of
+     * fabio and Traefik, remain visible to Consul clients only.
+     */
+    public UnvalidatedInstance toDraft(String namespace, boolean copied) {
+        Map<String, String> extraMeta = extraMeta();
+        Map<String, String> metadata = new TreeMap<>(meta);
+        metadata.keySet().removeAll(extraMeta.keySet());
+        ConsulInstanceData document = new ConsulInstanceData(node, service, labels(), maintenance, copied, extraMeta);
+        if (document.checks().stream()
+                        .map(ConsulInstanceData.CheckLabel::id)
+                        .distinct()
+                        .count()
+                < checks.size()) {
+            throw ConsulApiException.invalid("Invalid check: two checks have the same CheckID");
+        }
+        String primary = primaryUri(document.host());
+        List<Endpoint> endpoints = new ArrayList<>(List.of(new Endpoint("", primary)));
+        List<HealthCheck> named = new ArrayList<>();
+        for (ConsulCheckDefinition check : checks) {
+            String key = check.label().key(named.size());
+            String endpoint = check.target().isEmpty() || check.target().equals(primary) ? "" : "check-" + key;
+            if (!endpoint.isEmpty()) {
+                endpoints.add(new Endpoint(endpoint, check.target()));
+            }
+            named.add(check.toCheck(key, endpoint));
+        }
+        String zone = meta.getOrDefault("zone", node.meta().getOrDefault("zone", ""));
+        return new UnvalidatedInstance(
+                key(namespace),
+                endpoints,
+                metadata,
+                InstanceSanitizer.tags(service.tags().stream()),
+                InstanceSanitizer.zone(zone),
+                ConsulWeights.toRegistry(service.passing()),
+                maintenance.status(),
+                named,
+                lease(),
+                document.toOrigin());
+    }
+
+    /**
+     * Returns the metadata entries that are valid in Consul but do not fit into an instance. Entries that are invalid in both are left for
+     * instance validation to reject.
+     */
+    private Map<String, String> extraMeta() {
+        Map<String, String> extra = new TreeMap<>(meta);
+        extra.keySet().removeAll(InstanceSanitizer.metadata(new TreeMap<>(meta)).keySet());
+        extra.keySet()
+                .removeIf(key -> meta.size() > ExportedConsulService.MAX_META
+                        || !ExportedConsulService.META_KEY.matcher(key).matches());
+        return extra;
+    }
+
+    /**
+     * Returns the URI of the primary endpoint, inferring the scheme, for which Consul has no field. A service without a port gets the
+     * scheme's default port, so that other protocols still see its host.
+     */
+    private String primaryUri(String host) {
+        ConsulServiceAddress given = ConsulServiceAddress.of(service.address());
+        String defaultScheme = Boolean.parseBoolean(meta.get("secure")) ? "https" : "http";
+        String scheme = given.scheme().isEmpty() ? defaultScheme : given.scheme();
+        int defaultPort = scheme.equals("https") ? 443 : 80;
+        int port = given.port() == 0 ? service.port() : given.port();
+        String at = "://" + new HostPort(host, port == 0 ? defaultPort : port);
+        return checks.stream()
+                .map(ConsulCheckDefinition::target)
+                .filter(target -> target.startsWith("grpc") && target.endsWith(at))
+                .findFirst()
+                .orElse(scheme + at);
+    }
+
+    /** Returns the check that becomes the instance's lease: the first TTL check whose TTL does not exceed the maximum lease TTL. */
+    private Optional<ConsulCheckDefinition> findLeaseCheck() {
+        return checks.stream()
+                .filter(check -> check.ttlMillis() != 0 && check.ttlMillis() <= LeaseOptions.MAX_TTL_MILLIS)
+                .findFirst();
+    }
+
+    /** Returns the check attributes to store. Each TTL check other than the one that became the lease gets its own timer. */
+    private List<ConsulInstanceData.CheckLabel> labels() {
+        Optional<ConsulCheckDefinition> lease = findLeaseCheck();
+        return checks.stream()
+                .map(check -> check.label().withTimer(lease.equals(Optional.of(check)) ? 0 : check.ttlMillis(), 0))
+                .toList();
+    }
+
+    /**
+     * Returns the lease terms. An expired instance is removed only if its check sets {@code DeregisterCriticalServiceAfter}, because Spring
+     * Cloud Consul 5 never re-registers.
+     */
+    private LeaseOptions lease() {
+        return findLeaseCheck()
+                .map(ttl -> new LeaseOptions(
+                        Math.max(LeaseOptions.MIN_TTL_MILLIS, ttl.ttlMillis()),
+                        false,
+                        ttl.removeAfterMillis(),
+                        ttl.removeAfterMillis() == 0))
+                .orElse(new LeaseOptions(null, true, null, true));
+    }
+
+    private static HostPort address(ConsulJsonObject tagged) {
+        return new HostPort(tagged.text("Address"), tagged.number("Port", 0));
+    }
+
+    private static String percentEncode(String text) {
+        return percentEncode(UNSAFE_IN_ID, text);
+    }
+
+    /** Percent-encodes the matches of a pattern. */
+    static String percentEncode(Pattern unsafe, String text) {
+        return unsafe.matcher(text)
+                .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
+    }
+}

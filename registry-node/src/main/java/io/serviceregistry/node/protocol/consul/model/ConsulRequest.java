@@ -1,0 +1,110 @@
+package io.serviceregistry.node.protocol.consul.model;
+
+import com.linecorp.armeria.common.AggregatedHttpRequest;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.QueryParams;
+import com.linecorp.armeria.common.util.TimeoutMode;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
+import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A request to the Consul API.
+ *
+ * @param node the Consul node whose agent the client assumes it is calling
+ * @param name the decoded rest of the path after the route; may be empty
+ */
+public record ConsulRequest(
+        ServiceRequestContext context,
+        AggregatedHttpRequest request,
+        QueryParams query,
+        ApiCaller caller,
+        ConsulInstanceData.Node node,
+        String route,
+        String name) {
+    /**
+     * Maximum request body size, equal to the limit of an instance's origin document. A registration keeps its body in memory while it
+     * waits for a leader.
+     */
+    private static final int MAX_BODY_BYTES = 64 << 10;
+
+    public ConsulRequest {
+        // The bridged Consul enforces its own size limit on KV values.
+        boolean storesValues = request.method() == HttpMethod.PUT && (route.equals("kv/") || route.equals("txn"));
+        if (!storesValues && request.content().length() > MAX_BODY_BYTES) {
+            throw new ConsulApiException(413, "Request body too large, max size: " + MAX_BODY_BYTES + " bytes");
+        }
+    }
+
+    public boolean has(String parameter) {
+        return query.contains(parameter);
+    }
+
+    /** Returns the value of a query parameter, or an empty string if it is absent. */
+    public String parameter(String parameter) {
+        return query.get(parameter, "");
+    }
+
+    public List<String> parameters(String parameter) {
+        return query.getAll(parameter).stream()
+                .filter(value -> !value.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the value of a boolean query parameter. A parameter that is present without a value is true. */
+    public boolean flag(String parameter) {
+        return switch (parameter(parameter).toLowerCase(Locale.ROOT)) {
+            case "" -> has(parameter);
+            case "1", "t", "true" -> true;
+            case "0", "f", "false" -> false;
+            default -> throw ConsulApiException.invalid("Invalid value for ?" + parameter);
+        };
+    }
+
+    /** Parses the request body as a JSON object, regardless of its content type. */
+    public ConsulJsonObject body() {
+        return new ConsulJsonObject("body", JsonRequestParser.read(request));
+    }
+
+    /** Returns a future that completes when {@code wait} does or the timeout elapses, and fails as soon as the client disconnects. */
+    public CompletableFuture<Void> awaitWithTimeout(long millis, CompletableFuture<Void> wait) {
+        var unused = context.log().whenComplete().thenRun(() -> wait.complete(null));
+        return completeAfter(millis, wait);
+    }
+
+    /**
+     * Returns a future that completes after a short delay, or then fails if the client has disconnected. Registers no callback on the
+     * request, so it can be called repeatedly.
+     */
+    public CompletableFuture<Void> pause(long millis) {
+        return completeAfter(millis, new CompletableFuture<>());
+    }
+
+    /** Extends the request timeout so that the request can wait this much longer for an external event. */
+    public void extendTimeout(long millis) {
+        RequestMetricsDecorator.markLongLived(context);
+        context.setRequestTimeout(
+                TimeoutMode.SET_FROM_NOW, caller.timeout().multipliedBy(3).plusMillis(millis));
+    }
+
+    private CompletableFuture<Void> completeAfter(long millis, CompletableFuture<Void> wait) {
+        extendTimeout(millis);
+        ScheduledExecutorService loop = context.eventLoop();
+        var timer = loop.schedule(() -> wait.complete(null), millis, TimeUnit.MILLISECONDS);
+        var unused = wait.whenComplete((done, failure) -> timer.cancel(false));
+        return wait.thenRunAsync(
+                () -> {
+                    if (context.log().isComplete()) {
+                        throw new ConsulApiException(499, "The client closed the request");
+                    }
+                },
+                loop);
+    }
+}

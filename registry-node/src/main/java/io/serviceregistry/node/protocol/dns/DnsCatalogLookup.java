@@ -1,0 +1,139 @@
+package io.serviceregistry.node.protocol.dns;
+
+import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.operation.InstancesQuery;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.auth.RequestCredentials;
+import io.serviceregistry.node.config.section.DnsConfig;
+import io.serviceregistry.node.protocol.dns.wire.DnsHost;
+import io.serviceregistry.node.protocol.dns.wire.DnsResponseCode;
+import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+/**
+ * Looks up the records of a DNS name in the catalog, subject to admission control. Records in the local view are returned immediately,
+ * however stale. NXDOMAIN requires a linearizable read, because resolvers cache it and proxies act on it, whereas SERVFAIL makes both try
+ * the next node.
+ *
+ * <p>Confined to the DNS thread, where its futures complete.
+ */
+final class DnsCatalogLookup {
+    /** Maximum number of queries that wait for a linearizable read. Beyond it, names that are not in the local view get SERVFAIL. */
+    static final int MAX_WAITING = 2_000;
+
+    /** Timeout of a lookup. Resolvers retry after a second or more. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** Age above which the local view counts as stale. A node normally confirms its view with the leader every second. */
+    private static final long STALE_MILLIS = 5_000;
+
+    /**
+     * The result of a DNS lookup.
+     *
+     * @param logIndex the log index of the view that was read
+     */
+    record LookupResult(DnsResponseCode code, DnsRecordSet records, long logIndex, boolean stale) {
+        static LookupResult error(DnsResponseCode code) {
+            return new LookupResult(code, DnsRecordSet.NONE, 0, false);
+        }
+    }
+
+    private final DiscoveryOperations discovery;
+    private final InstancesQuery local;
+    private final InstancesQuery linearizable;
+    private final ServiceRecordCache services;
+    private final ConsulNodeRecords nodes;
+    private final Executor thread;
+    private int waiting;
+
+    DnsCatalogLookup(
+            DnsConfig config, DiscoveryOperations discovery, ScheduledExecutorService thread, Executor background) {
+        String namespace = config.protocol().namespace();
+        this.discovery = discovery;
+        this.local = query(namespace, new ReadParameters(ReadParameters.Level.LOCAL, 0, 0));
+        this.linearizable = query(namespace, ReadParameters.LINEARIZABLE);
+        this.services = new ServiceRecordCache(config);
+        this.nodes = new ConsulNodeRecords(namespace, thread, background);
+        this.thread = thread;
+    }
+
+    /** Returns a query for the whole namespace, used only to get a view and its permissions. The service's letter case is not known yet. */
+    private static InstancesQuery query(String namespace, ReadParameters read) {
+        return new InstancesQuery(namespace, Optional.empty(), DiscoveryOperations.HealthFilter.HEALTHY, "", read);
+    }
+
+    /** Looks up a name. The future fails if admission control rejects the query or the read fails. */
+    CompletableFuture<LookupResult> find(InetAddress sender, ParsedDnsName subject) {
+        // This node has no data about other datacenters, so it must not return NXDOMAIN for their names.
+        return findLocal(sender, subject)
+                .thenApply(result -> subject.remoteIfAbsent() && result.code() != DnsResponseCode.NOERROR
+                        ? LookupResult.error(DnsResponseCode.SERVFAIL)
+                        : result);
+    }
+
+    private CompletableFuture<LookupResult> findLocal(InetAddress sender, ParsedDnsName subject) {
+        // A UDP source address can be spoofed, so DNS must not use up that address's rate limit for the other APIs.
+        ApiCaller caller = new ApiCaller("dns:" + sender.getHostAddress(), TIMEOUT, RequestCredentials.NONE);
+        return view(caller, local).thenCompose(from -> {
+            LookupResult result = findIn(from, subject);
+            if (result.code() != DnsResponseCode.NXDOMAIN || !subject.dependsOnCatalog()) {
+                return CompletableFuture.completedFuture(result);
+            }
+            return waiting < MAX_WAITING
+                    ? confirmAbsence(caller, subject, from)
+                    : CompletableFuture.completedFuture(LookupResult.error(DnsResponseCode.SERVFAIL));
+        });
+    }
+
+    private CompletableFuture<LookupResult> confirmAbsence(
+            ApiCaller caller, ParsedDnsName subject, ReadView localView) {
+        waiting++;
+        return (isStale(localView) ? CompletableFuture.completedFuture(localView) : view(caller, linearizable))
+                .thenCompose(from -> subject.kind() == ParsedDnsName.Kind.NODE
+                        ? nodes.catchUp(from).thenApply(done -> findIn(from, subject))
+                        : CompletableFuture.completedFuture(findIn(from, subject)))
+                .thenApply(found -> found.stale() && found.code() == DnsResponseCode.NXDOMAIN
+                        ? LookupResult.error(DnsResponseCode.SERVFAIL)
+                        : found)
+                .whenCompleteAsync((found, failure) -> waiting--, thread);
+    }
+
+    private CompletableFuture<ReadView> view(ApiCaller caller, InstancesQuery query) {
+        try {
+            CompletableFuture<ReadView> view =
+                    discovery.instances(caller, query).thenApply(DiscoveryOperations.InstancesResult::from);
+            return view.isDone() ? view : view.whenCompleteAsync((found, failure) -> {}, thread);
+        } catch (RuntimeException rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    private LookupResult findIn(ReadView from, ParsedDnsName subject) {
+        Optional<DnsRecordSet> records = switch (subject.kind()) {
+            case APEX, BRANCH -> Optional.of(DnsRecordSet.NONE);
+            case SERVICE, TAG_AND_SERVICE -> services.find(from, subject);
+            case NODE -> nodes.find(from, subject.name());
+            case ADDRESS -> DnsHost.ofHex(subject.name()).map(DnsRecordSet::of);
+            case NOTHING -> Optional.empty();
+        };
+        if (records.isEmpty() && subject.isService() && services.isHidden(from, subject)) {
+            return LookupResult.error(DnsResponseCode.REFUSED);
+        }
+        return new LookupResult(
+                records.isPresent() ? DnsResponseCode.NOERROR : DnsResponseCode.NXDOMAIN,
+                records.orElse(DnsRecordSet.NONE),
+                from.state().logIndex(),
+                isStale(from));
+    }
+
+    private static boolean isStale(ReadView from) {
+        return from.ageMillis().orElse(0) > STALE_MILLIS;
+    }
+}

@@ -1,0 +1,132 @@
+package io.serviceregistry.node.protocol.dns;
+
+import io.netty.bootstrap.AbstractBootstrap;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.config.section.DnsConfig;
+import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.ConnectionAcceptor;
+import io.serviceregistry.node.net.listener.PortInUseException;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.time.Clock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Random;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The DNS server, on one port for UDP and TCP. It has a single dedicated thread, so a query flood uses at most one processor. */
+public final class DnsServer implements ProtocolServer {
+    /** Size of the UDP receive buffer, which holds queries during a GC pause. Linux caps it at net.core.rmem_max. */
+    private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
+
+    private final PortListener listener;
+    private final ResponseMemoryPool budget;
+    private final Function<EventLoopGroup, DnsMessageHandler> handlerFactory;
+    private @Nullable EventLoopGroup thread;
+
+    /**
+     * Creates a server that does not listen yet.
+     *
+     * @param ownHost the advertised host of this node
+     * @param queryIds generates the ids of queries to the recursors; must be unpredictable
+     * @param background runs work that grows with the catalog; may reject tasks
+     */
+    public DnsServer(
+            PortListener listener,
+            ResponseMemoryPool budget,
+            DnsConfig config,
+            String ownHost,
+            DiscoveryOperations discovery,
+            CallMetricsRecorder calls,
+            Clock clock,
+            Random random,
+            Random queryIds,
+            Executor background) {
+        this.listener = listener;
+        this.budget = budget;
+        this.handlerFactory = loop -> new DnsQueryHandler(
+                config,
+                new DnsZone(config, ownHost, random),
+                new DnsCatalogLookup(config, discovery, loop, background),
+                config.recursion().recursors().isEmpty()
+                        ? UpstreamResolver.NONE
+                        : new RecursorClient(config.recursion().recursors(), loop, queryIds, RecursorClient.TIMEOUT),
+                calls,
+                clock);
+    }
+
+    /** Creates the server of a node that waits for its cluster. It responds with SERVFAIL. */
+    public DnsServer(PortListener listener, ResponseMemoryPool budget, DnsConfig config) {
+        this.listener = listener;
+        this.budget = budget;
+        this.handlerFactory = loop -> new NotReadyDnsHandler(config);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // a node embedded in Spring Boot 3 runs on Netty 4.1
+    public void start() throws PortInUseException, IOException {
+        EventLoopGroup loop = new NioEventLoopGroup(1, new DefaultThreadFactory("dns", true));
+        thread = loop;
+        DnsMessageHandler handler = handlerFactory.apply(loop);
+        Bootstrap udp = new Bootstrap()
+                .group(loop)
+                .channel(NioDatagramChannel.class)
+                .option(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES)
+                .handler(new UdpDnsHandler(handler));
+        rebindOnClose(bind(udp), udp, loop);
+        bind(new ServerBootstrap()
+                .group(loop)
+                .channel(NioServerSocketChannel.class)
+                .handler(new ConnectionAcceptor(listener.quota()))
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel connection) {
+                        TcpDnsHandler.serve(connection, handler, budget);
+                    }
+                }));
+    }
+
+    /** Rebinds the UDP socket if it closes, as Netty does after a read runs out of memory. A failed bind is retried the same way. */
+    private void rebindOnClose(Channel socket, Bootstrap udp, EventLoopGroup loop) {
+        var unused = socket.closeFuture().addListener(closed -> {
+            if (!loop.isShuttingDown()) {
+                var unusedTask = loop.schedule(
+                        () -> rebindOnClose(udp.bind(listener.address()).channel(), udp, loop), 1, TimeUnit.SECONDS);
+            }
+        });
+    }
+
+    private Channel bind(AbstractBootstrap<?, ?> socket) throws PortInUseException, IOException {
+        ChannelFuture bound = socket.bind(listener.address()).awaitUninterruptibly();
+        listener.listen(() -> {
+            if (!bound.isSuccess()) {
+                throw new IOException(bound.cause());
+            }
+        });
+        return bound.channel();
+    }
+
+    @Override
+    public void close(Duration bound) throws InterruptedException {
+        if (thread != null) {
+            thread.shutdownGracefully(0, bound.toMillis(), TimeUnit.MILLISECONDS)
+                    .await(bound.toMillis());
+        }
+    }
+}

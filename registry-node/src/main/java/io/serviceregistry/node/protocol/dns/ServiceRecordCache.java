@@ -1,0 +1,90 @@
+package io.serviceregistry.node.protocol.dns;
+
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.config.section.DnsConfig;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Caches the DNS records of each service until the service changes, so that the cost of a query depends on the size of its response rather
+ * than of the service. Confined to the DNS thread.
+ */
+final class ServiceRecordCache {
+    /** Maximum number of cached instances and tags, twice the default registry size. The least recently used service is evicted. */
+    private static final int MAX_CACHE_WEIGHT = 200_000;
+
+    private final DnsConfig config;
+    private final Map<ServiceKey, ServiceRecordSet> cache = new LinkedHashMap<>(16, 0.75f, true);
+    private final TagConflictResolver tagNames = new TagConflictResolver();
+    private long cacheWeight;
+
+    ServiceRecordCache(DnsConfig config) {
+        this.config = config;
+    }
+
+    /** Returns the records for a service name, or empty if it has no healthy instance that the caller may see. */
+    Optional<DnsRecordSet> find(ReadView from, ParsedDnsName subject) {
+        ServiceKey chosen = null;
+        String tag = "";
+        for (ParsedDnsName candidate : candidates(subject)) {
+            ServiceKey service =
+                    CaseInsensitiveLookup.find(from, key(candidate)).orElse(null);
+            if (service != null && (chosen == null || !tagNames.mayShadow(from, chosen, service))) {
+                chosen = service;
+                tag = candidate.tag();
+            }
+        }
+        return chosen == null ? Optional.empty() : listed(from.view(), chosen).find(tag);
+    }
+
+    /** Returns true if the caller lacks the permission to learn whether the service exists. */
+    boolean isHidden(ReadView from, ParsedDnsName subject) {
+        return candidates(subject).stream()
+                .map(this::key)
+                .noneMatch(key -> from.permissions().canDiscover(key)
+                        || CaseInsensitiveLookup.find(from, key).isPresent());
+    }
+
+    /** Returns the ways to split the name into a tag and a service, with the longest service name first. */
+    private static List<ParsedDnsName> candidates(ParsedDnsName subject) {
+        List<ParsedDnsName> candidates = new ArrayList<>(List.of(subject));
+        if (subject.kind() == ParsedDnsName.Kind.TAG_AND_SERVICE) {
+            String name = subject.name();
+            for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+                candidates.add(
+                        new ParsedDnsName(ParsedDnsName.Kind.SERVICE, name.substring(dot + 1), name.substring(0, dot)));
+            }
+        }
+        return candidates;
+    }
+
+    private ServiceKey key(ParsedDnsName candidate) {
+        return new ServiceKey(config.protocol().namespace(), candidate.name());
+    }
+
+    private ServiceRecordSet listed(CatalogView view, ServiceKey key) {
+        ServiceRecordSet service = cache.computeIfAbsent(key, first -> new ServiceRecordSet(config));
+        cacheWeight -= service.size();
+        service.update(view.service(key).orElseThrow());
+        cacheWeight += service.size();
+        if (cacheWeight > MAX_CACHE_WEIGHT) {
+            evict();
+        }
+        return service;
+    }
+
+    private void evict() {
+        Iterator<ServiceRecordSet> oldest = cache.values().iterator();
+        while (cacheWeight > MAX_CACHE_WEIGHT && cache.size() > 1) {
+            cacheWeight -= oldest.next().size();
+            oldest.remove();
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.serviceregistry.node.protocol.dns;
+
+import io.serviceregistry.node.api.view.AliasPermissions;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.ServiceKey;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether {@code canary.payments} is a service or the tag {@code canary} of {@code payments}, if both services exist. Neither
+ * registration is rejected for this, or one team could block another's by registering first. Confined to the DNS thread.
+ */
+final class TagConflictResolver {
+    private record Conflict(ServiceKey dotted, ServiceKey tagged) {
+        String tag() {
+            return dotted.service()
+                    .substring(0, dotted.service().length() - tagged.service().length() - 1);
+        }
+    }
+
+    private final PerRevisionCache<Conflict, Boolean> decided = new PerRevisionCache<>();
+
+    /** Returns true if the service with the dotted name takes precedence over the tag of the other service. */
+    boolean mayShadow(ReadView from, ServiceKey dotted, ServiceKey tagged) {
+        return from.permissions().unenforced()
+                || decided.get(from, new Conflict(dotted, tagged), conflict -> decide(from, conflict));
+    }
+
+    private static boolean decide(ReadView from, Conflict conflict) {
+        if (AliasPermissions.registrants(from, conflict.dotted()).findAny().isPresent()) {
+            return AliasPermissions.isGrantedByName(from, conflict.dotted())
+                    || AliasPermissions.allRegistrantsMay(
+                            from, conflict.dotted(), RequiredPermission.of(AccessVerb.REGISTER, conflict.tagged()));
+        }
+        // An operator, or a caller whose grant has since ended, registered the dotted service. The older lease wins.
+        return oldestLease(from, conflict.dotted(), any -> true)
+                < oldestLease(
+                        from,
+                        conflict.tagged(),
+                        instance -> instance.spec().tags().stream().anyMatch(conflict.tag()::equalsIgnoreCase));
+    }
+
+    private static long oldestLease(ReadView from, ServiceKey service, Predicate<Instance> wanted) {
+        return from.view().instancesOf(service).stream()
+                .map(InstanceView::instance)
+                .filter(wanted)
+                .mapToLong(Instance::leaseId)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,62 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A Eureka application: the services with one name, ignoring case, that a caller may discover in one catalog view.
+ *
+ * @param versions the application's services with their revisions, in catalog order
+ */
+record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView view) {
+    /** A service and the revision of its last change. */
+    record ServiceVersion(ServiceKey service, long revision) {}
+
+    /** Returns all applications that the caller may discover, sorted by name. */
+    static List<EurekaApplication> all(NamespaceView view) {
+        CatalogView catalog = view.from().view();
+        Map<String, EurekaApplication> byName = new TreeMap<>();
+        view.forEachService((service, revision) -> byName.computeIfAbsent(
+                        EurekaListEntry.Name.appOf(service.service()),
+                        name -> new EurekaApplication(name, new ArrayList<>(1), catalog))
+                .versions()
+                .add(new ServiceVersion(service, revision)));
+        return List.copyOf(byName.values());
+    }
+
+    /** Returns false while a service is in self-preservation, which affects instance statuses without changing the {@link #versions}. */
+    boolean isCacheable() {
+        for (ServiceVersion version : versions) {
+            if (view.isPreserved(version.service())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    List<EurekaListEntry> instances() {
+        return EurekaListEntry.sorted(
+                versions.stream().flatMap(version -> view.instancesOf(version.service()).stream()));
+    }
+
+    /** Returns the instance with this id, choosing among duplicates as {@link #instances} does. */
+    Optional<InstanceView> find(String id) {
+        for (int i = versions.size() - 1; i >= 0; i--) {
+            Optional<InstanceView> found =
+                    view.find(new InstanceKey(versions.get(i).service(), id)).filter(EurekaListEntry::isListable);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,76 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.eureka.model.LruCache;
+import java.util.List;
+
+/**
+ * Caches a summary of each Eureka application for full lists and deltas, so that a change rereads only the affected application.
+ * Thread-safe.
+ */
+final class EurekaApplicationSummaries {
+    private static final int SUMMARY_BYTES = 320;
+    private static final int MODIFIED_BYTES = 32;
+
+    /** An instance id and the registry time of the instance's last change. */
+    record ModifiedInstance(String id, long atMillis) {}
+
+    /**
+     * Aggregate data about the instances of an application.
+     *
+     * @param size the number of listed instances
+     * @param weightUnit the registry weight that is listed as 1; see {@link EurekaListEntry}
+     * @param recent the instances that were changed at or after {@code sinceMillis}
+     */
+    record Summary(
+            List<EurekaApplication.ServiceVersion> versions,
+            int size,
+            EurekaStatusCounts counts,
+            int weightUnit,
+            long sinceMillis,
+            List<ModifiedInstance> recent) {}
+
+    private final LruCache<String, Summary> cache;
+
+    EurekaApplicationSummaries(long maxBytes) {
+        this.cache = new LruCache<>(maxBytes);
+    }
+
+    /** Returns a summary that includes at least the instances changed since the given registry time. */
+    Summary of(EurekaApplication app, long sinceMillis) {
+        List<EurekaApplication.ServiceVersion> versions = app.versions();
+        if (!app.isCacheable()) {
+            return summarize(app, versions, sinceMillis);
+        }
+        Summary summary = cache.find(app.name()).orElse(null);
+        if (summary == null
+                || summary.sinceMillis() > sinceMillis
+                || !summary.versions().equals(versions)) {
+            summary = summarize(app, versions, sinceMillis);
+            cache.put(
+                    app.name(),
+                    summary,
+                    SUMMARY_BYTES + (long) MODIFIED_BYTES * summary.recent().size());
+        }
+        return summary;
+    }
+
+    private static Summary summarize(
+            EurekaApplication app, List<EurekaApplication.ServiceVersion> versions, long sinceMillis) {
+        List<EurekaListEntry> instances = app.instances();
+        return new Summary(
+                versions,
+                instances.size(),
+                EurekaStatusCounts.of(instances),
+                instances.isEmpty()
+                        ? InstanceSpec.DEFAULT_WEIGHT
+                        : instances.get(0).weightUnit(),
+                sinceMillis,
+                instances.stream()
+                        .filter(listed -> listed.instance().modifiedAtMillis() >= sinceMillis)
+                        .map(listed -> new ModifiedInstance(
+                                listed.name().id(), listed.instance().modifiedAtMillis()))
+                        .toList());
+    }
+}

@@ -1,0 +1,121 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.net.limits.ResponseMemoryException;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
+import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
+import io.serviceregistry.node.protocol.http.SharedResponseCache;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Serves Eureka's reads. Builds each response once, on a dedicated thread, for all callers with the same query and permissions. A response
+ * is never older than the caller's view; callers that wait together get the response for the newest of their views. Thread-safe and
+ * non-blocking.
+ */
+final class EurekaFetchHandler {
+    /**
+     * Maximum time to build a response. The Netflix client waits eight seconds, and should get an error before that so that it tries
+     * another node.
+     */
+    static final Duration MAX_WAIT = Duration.ofSeconds(7);
+
+    // Estimated response size per instance in bytes, uncompressed and gzipped.
+    private static final int PLAIN_BYTES = 1 << 10;
+    private static final int GZIP_BYTES = 128;
+
+    private record Key(
+            EurekaQuery query, EurekaResponseFormat format, boolean gzip, NamespaceView.VisibilityKey audience) {}
+
+    private final SharedResponseCache responses;
+    private final EurekaListEncoder encoder;
+    private final EurekaVipIndex vips;
+    private final EurekaApplicationSummaries summaries;
+
+    /** Creates the handler. {@code maxBytes} limits the caches from which responses are assembled. */
+    EurekaFetchHandler(Executor thread, int maxBytes) {
+        this.responses = new SharedResponseCache(thread);
+        this.encoder = new EurekaListEncoder(maxBytes / 4 * 3);
+        this.vips = new EurekaVipIndex(maxBytes / 8);
+        this.summaries = new EurekaApplicationSummaries(maxBytes / 8);
+    }
+
+    CompletableFuture<HttpResponse> respond(
+            ServiceRequestContext ctx,
+            EurekaQuery query,
+            EurekaResponseFormat format,
+            boolean gzip,
+            NamespaceView view) {
+        Key key = new Key(query, format, gzip, view.visibilityKey());
+        StateVersion state = view.from().state();
+        long instances = query.kind() == EurekaQuery.Kind.INSTANCE
+                ? 16
+                : view.from().view().size();
+        CompletableFuture<SharedResponseCache.Response> shared = responses.get(
+                ctx,
+                key,
+                query.version(state.revision(), state.timeMillis()),
+                instances * (gzip ? GZIP_BYTES : PLAIN_BYTES),
+                () -> content(key, view));
+        if (!shared.isDone()) {
+            ScheduledExecutorService timer = ctx.eventLoop().withoutContext();
+            Future<?> deadline = timer.schedule(
+                    () -> shared.completeExceptionally(new TimeoutException()),
+                    MAX_WAIT.toMillis(),
+                    TimeUnit.MILLISECONDS);
+            var unused = shared.whenComplete((response, failure) -> deadline.cancel(false));
+        }
+        return shared.thenCompose(
+                        response -> MemoryLimitedResponses.sendShared(ctx, response.headers(), response.body()))
+                .exceptionally(failure -> unavailable(ApiErrors.cause(failure)).toHttpResponse());
+    }
+
+    private static AggregatedHttpResponse unavailable(Throwable cause) {
+        if (cause instanceof TimeoutException) {
+            return EurekaResponses.error(
+                    HttpStatus.SERVICE_UNAVAILABLE,
+                    "timed out building the response after " + MAX_WAIT.toSeconds() + " s");
+        }
+        return cause instanceof ResponseMemoryException || cause instanceof RejectedExecutionException
+                ? EurekaResponses.error(HttpStatus.SERVICE_UNAVAILABLE, String.valueOf(cause.getMessage()))
+                : EurekaResponses.failure(cause);
+    }
+
+    private SharedResponseCache.Content content(Key key, NamespaceView view) {
+        EurekaQuery query = key.query();
+        EurekaQuery.Result result = query.evaluate(view, vips, summaries);
+        // on a wrongly empty list, a client would drop its cached instances
+        view.from().requireKnown(() -> !result.hash().isEmpty());
+        long version = query.version(result.revision(), view.from().state().timeMillis());
+        List<DeflatedChunk> parts = encoder.encode(query.kind(), result, key.format());
+        if (parts.isEmpty()) {
+            return new SharedResponseCache.Content(version, ResponseHeaders.of(HttpStatus.NOT_FOUND), out -> {});
+        }
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK)
+                .add(HttpHeaderNames.CONTENT_TYPE, key.format().contentType())
+                .add(HttpHeaderNames.VARY, "accept, accept-encoding");
+        if (key.gzip()) {
+            headers.add(HttpHeaderNames.CONTENT_ENCODING, "gzip");
+            return new SharedResponseCache.Content(
+                    version, headers.build(), out -> out.write(DeflatedChunk.gzip(parts)));
+        }
+        return new SharedResponseCache.Content(
+                version, headers.build(), out -> parts.forEach(part -> out.write(part.uncompressed())));
+    }
+}

@@ -1,0 +1,198 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import com.linecorp.armeria.common.HttpStatus;
+import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.validation.UnvalidatedInstance;
+import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
+import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
+import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes one registry instance on behalf of a Eureka caller. Eureka's requests depend on the stored record and have no lease id,
+ * so each is a read followed by a conditional write, which is retried on a conflict. Non-blocking.
+ */
+public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceKey key) {
+    static final ReadParameters LOCAL = new ReadParameters(ReadParameters.Level.LOCAL, 0, 0);
+
+    /** Maximum number of attempts of a conditional write. Each conflict means that another write to the same instance succeeded. */
+    private static final int MAX_ATTEMPTS = 8;
+
+    private static final Set<RejectionReason> CONFLICTS = Set.of(
+            RejectionReason.INSTANCE_EXISTS,
+            RejectionReason.INSTANCE_NOT_FOUND,
+            RejectionReason.LEASE_REPLACED,
+            RejectionReason.LEASE_UNKNOWN,
+            RejectionReason.REVISION_MISMATCH,
+            RejectionReason.OVERRIDE_NOT_FOUND);
+
+    /** Performs the write, if any, that the stored instance requires, and returns the response status. */
+    interface WriteStep {
+        CompletableFuture<HttpStatus> apply(Optional<InstanceView> found);
+    }
+
+    public static boolean isConflict(Throwable failure) {
+        return ApiErrors.cause(failure) instanceof CommandRejectedException rejected
+                && CONFLICTS.contains(rejected.reason());
+    }
+
+    /**
+     * Reads the instance and runs the write, retrying on conflicts. The read is linearizable, so a lagging node never reports an existing
+     * instance as unknown.
+     */
+    CompletableFuture<HttpStatus> readAndWrite(WriteStep step) {
+        return readAndWrite(List.of(), step);
+    }
+
+    /** Reads the instance and runs a registration, retrying on conflicts. The caller also needs the permission for each VIP. */
+    CompletableFuture<HttpStatus> readAndWrite(List<String> vips, WriteStep step) {
+        return readAndWrite(vips, step, MAX_ATTEMPTS);
+    }
+
+    private CompletableFuture<HttpStatus> readAndWrite(List<String> vips, WriteStep step, int attempts) {
+        return operations
+                .discovery()
+                .findForRegistrant(caller, key, vips, ReadParameters.LINEARIZABLE)
+                .thenCompose(step::apply)
+                .exceptionallyCompose(failure -> attempts > 1 && isConflict(failure)
+                        ? readAndWrite(vips, step, attempts - 1)
+                        : failedFuture(failure));
+    }
+
+    /**
+     * Renews the lease if the local view has an instance that matches {@code canRenew}. This fast path needs no read barrier, because
+     * applying the renewal verifies the lease. Otherwise, or on a conflict, runs {@code fallback} after a linearizable read.
+     */
+    CompletableFuture<HttpStatus> renewOrElse(
+            Predicate<Instance> canRenew, EurekaHeartbeatBatcher.RenewalPolicy policy, WriteStep fallback) {
+        return operations
+                .discovery()
+                .findForRegistrant(caller, key, List.of(), LOCAL)
+                .thenCompose(found -> found.map(InstanceView::instance)
+                        .filter(canRenew)
+                        .map(existing -> policy.renew(existing, () -> renew(existing))
+                                .exceptionallyCompose(failure ->
+                                        isConflict(failure) ? readAndWrite(fallback) : failedFuture(failure)))
+                        .orElseGet(() -> readAndWrite(fallback)));
+    }
+
+    public CompletableFuture<HttpStatus> register(@Nullable Instance existing, EurekaInstance next) {
+        UnvalidatedInstance draft = EurekaMapper.draft(existing == null ? key : existing.key(), next);
+        return ok(
+                operations.registrations().replace(caller, draft, existing == null ? 0 : existing.modifiedRevision()));
+    }
+
+    CompletableFuture<HttpStatus> save(Instance existing, EurekaInstance next) {
+        return asUpdate(existing, next).map(this::update).orElseGet(() -> register(existing, next));
+    }
+
+    CompletableFuture<HttpStatus> saveAndRenew(Instance existing, EurekaInstance next) {
+        return asUpdate(existing, next)
+                .map(update -> update(update).thenCompose(updated -> renew(existing)))
+                .orElseGet(() -> register(existing, next));
+    }
+
+    CompletableFuture<HttpStatus> deregister(Instance existing) {
+        return ok(operations.registrations().deregister(caller, null, existing.key(), existing.leaseId()));
+    }
+
+    CompletableFuture<HttpStatus> addMetadata(Instance existing, Map<String, String> entries) {
+        Map<String, String> metadata = new TreeMap<>(existing.spec().metadata());
+        metadata.putAll(entries);
+        return update(new UnvalidatedUpdate(
+                existing.key(), existing.leaseId(), existing.modifiedRevision(), null, metadata, null, null));
+    }
+
+    CompletableFuture<HttpStatus> setOverride(Instance existing, EurekaStatus status) {
+        return ok(operations
+                .administration()
+                .setOverride(
+                        caller,
+                        null,
+                        OverrideScope.of(existing.key()),
+                        status.registryStatus(),
+                        "set through Eureka's API",
+                        "",
+                        0));
+    }
+
+    /** Clears the registry's status override if it applies to this instance only. */
+    CompletableFuture<HttpStatus> clearOverride(InstanceView view) {
+        StatusOverride override = view.override();
+        return override != null
+                        && override.scope()
+                                .equals(OverrideScope.of(view.instance().key()))
+                ? ok(operations.administration().clearOverride(caller, null, override.scope()))
+                : completedFuture(HttpStatus.OK);
+    }
+
+    /**
+     * Returns the change as an update, or empty if it requires a new registration and lease. An instance that moves between Eureka and the
+     * registry gets a new lease too, which fences a cancellation from the previous side. A weight that was set through another protocol is
+     * kept until the weight in the metadata changes.
+     */
+    private static Optional<UnvalidatedUpdate> asUpdate(Instance existing, EurekaInstance next) {
+        EurekaInstance current = EurekaMapper.instance(existing);
+        UnvalidatedInstance draft = EurekaMapper.draft(existing.key(), next);
+        InstanceSpec spec = existing.spec();
+        if (current.copy() != next.copy()
+                || !current.ttl().equals(next.ttl())
+                || !spec.endpoints().equals(draft.endpoints())
+                || !spec.tags().equals(draft.tags())
+                || !spec.zone().equals(draft.zone())) {
+            return Optional.empty();
+        }
+        Long weight = current.weight() == next.weight() ? null : Long.valueOf(draft.weight());
+        return Optional.of(new UnvalidatedUpdate(
+                existing.key(),
+                existing.leaseId(),
+                existing.modifiedRevision(),
+                draft.status(),
+                draft.metadata(),
+                null,
+                weight,
+                draft.origin()));
+    }
+
+    private CompletableFuture<HttpStatus> update(UnvalidatedUpdate update) {
+        return ok(operations.registrations().update(caller, null, update));
+    }
+
+    private CompletableFuture<HttpStatus> renew(Instance existing) {
+        return ok(operations
+                .registrations()
+                .renew(caller, new long[] {existing.leaseId()})
+                .thenAccept(renewed -> {
+                    if (!renewed.exceptions().unknown().isEmpty()
+                            || !renewed.exceptions().replaced().isEmpty()) {
+                        throw new CommandRejectedException(renewed.position(), RejectionReason.LEASE_UNKNOWN, 0);
+                    }
+                }));
+    }
+
+    private static CompletableFuture<HttpStatus> ok(CompletableFuture<?> write) {
+        return write.thenApply(done -> HttpStatus.OK);
+    }
+}

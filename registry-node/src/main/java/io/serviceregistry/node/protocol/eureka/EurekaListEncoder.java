@@ -1,0 +1,171 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.eureka.model.LruCache;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Encodes Eureka's instance lists in compressed chunks, and caches the chunks. Chunk boundaries are content-defined: they depend on the
+ * hash of an instance's name, not on its position. So a change re-encodes one chunk, and similar lists share most chunks, such as the full
+ * list and the delta, or the lists of callers with different permissions.
+ *
+ * <p>The full list is first divided in the same way into sections of whole applications. A section in which no service has changed is
+ * reused without reading its instances.
+ */
+final class EurekaListEncoder {
+    /** Base-2 logarithm of the average chunk size: 64 instances or 50 KB, which exceeds the deflate window. */
+    private static final int CHUNK_BITS = 6;
+
+    /** Base-2 logarithm of the average section size. With about 256 instances, sections of small applications cut few chunks short. */
+    private static final int SECTION_BITS = 8;
+
+    private static final int MAX_CHUNK_SIZE = 256;
+    private static final int VERSION_BYTES = 48;
+
+    /** The multiplier of Fibonacci hashing, which spreads the hash codes of sequentially numbered names. */
+    private static final int GOLDEN_RATIO = 0x9E3779B9;
+
+    private record ChunkKey(EurekaResponseFormat format, String previousApp, List<EurekaListEntry.Version> instances) {}
+
+    /** The cache key of a section of the full list. It has no revisions, so a new version of a section replaces the previous one. */
+    private record SectionKey(EurekaResponseFormat format, String previousApp, String lastApp, int applications) {}
+
+    private record Section(List<EurekaApplication.ServiceVersion> versions, List<DeflatedChunk> chunks) {}
+
+    private final LruCache<ChunkKey, DeflatedChunk> chunks;
+    private final LruCache<SectionKey, Section> sections;
+
+    EurekaListEncoder(long maxBytes) {
+        this.chunks = new LruCache<>(maxBytes / 2);
+        this.sections = new LruCache<>(maxBytes / 2);
+    }
+
+    /** Returns the compressed chunks of a response, or an empty list if the requested application or instance does not exist. */
+    List<DeflatedChunk> encode(EurekaQuery.Kind kind, EurekaQuery.Result result, EurekaResponseFormat format) {
+        Collection<EurekaListEntry> instances = result.instances();
+        return switch (kind) {
+            case INSTANCE ->
+                instances.stream()
+                        .limit(1)
+                        .map(one -> new DeflatedChunk(
+                                format.openSingle("instance") + format.instance(one) + format.closeSingle()))
+                        .toList();
+            case APP ->
+                instances.isEmpty()
+                        ? List.of()
+                        : enclose(
+                                format.openSingle("application"),
+                                chunks("", instances, format),
+                                format.closeSingle(),
+                                format);
+            case ALL -> list(result, sections(result.applications(), format), format);
+            case DELTA, VIP, SECURE_VIP -> list(result, chunks("", instances, format), format);
+        };
+    }
+
+    private static List<DeflatedChunk> list(
+            EurekaQuery.Result result, List<DeflatedChunk> chunks, EurekaResponseFormat format) {
+        return enclose(format.openList(result.revision(), result.hash()), chunks, format.closeList(), format);
+    }
+
+    private static List<DeflatedChunk> enclose(
+            String open, List<DeflatedChunk> chunks, String close, EurekaResponseFormat format) {
+        List<DeflatedChunk> parts = new ArrayList<>(chunks.size() + 2);
+        parts.add(new DeflatedChunk(open));
+        parts.addAll(chunks);
+        parts.add(new DeflatedChunk(chunks.isEmpty() ? close : format.closeApp() + close));
+        return parts;
+    }
+
+    private List<DeflatedChunk> sections(List<EurekaQuery.SizedApplication> applications, EurekaResponseFormat format) {
+        List<DeflatedChunk> parts = new ArrayList<>();
+        List<EurekaApplication> section = new ArrayList<>();
+        String previousApp = "";
+        for (Iterator<EurekaQuery.SizedApplication> rest = applications.iterator(); rest.hasNext(); ) {
+            EurekaQuery.SizedApplication next = rest.next();
+            section.add(next.application());
+            if (!rest.hasNext() || section.size() == MAX_CHUNK_SIZE || endsSection(next)) {
+                parts.addAll(section(previousApp, section, format));
+                previousApp = next.application().name();
+                section.clear();
+            }
+        }
+        return parts;
+    }
+
+    /**
+     * Returns true if a section ends after this application. The probability grows with its size, so that small applications are compressed
+     * together.
+     */
+    private static boolean endsSection(EurekaQuery.SizedApplication app) {
+        return (app.application().name().hashCode() * GOLDEN_RATIO) >>> (Integer.SIZE - SECTION_BITS) < app.size();
+    }
+
+    private List<DeflatedChunk> section(
+            String previousApp, List<EurekaApplication> applications, EurekaResponseFormat format) {
+        SectionKey key = new SectionKey(
+                format, previousApp, applications.get(applications.size() - 1).name(), applications.size());
+        List<EurekaApplication.ServiceVersion> versions = new ArrayList<>();
+        boolean cacheable = true;
+        for (EurekaApplication app : applications) {
+            versions.addAll(app.versions());
+            cacheable &= app.isCacheable();
+        }
+        Section cached = cacheable ? sections.find(key).orElse(null) : null;
+        if (cached != null && cached.versions().equals(versions)) {
+            return cached.chunks();
+        }
+        List<DeflatedChunk> parts = chunks(
+                previousApp,
+                applications.stream().flatMap(app -> app.instances().stream()).toList(),
+                format);
+        if (cacheable) {
+            long bytes = parts.stream().mapToLong(DeflatedChunk::bytes).sum() + (long) VERSION_BYTES * versions.size();
+            sections.put(key, new Section(versions, parts), bytes);
+        }
+        return parts;
+    }
+
+    /** Encodes instances as chunks. {@code afterApp} is the application that precedes them in the response, or empty. */
+    private List<DeflatedChunk> chunks(
+            String afterApp, Collection<EurekaListEntry> instances, EurekaResponseFormat format) {
+        List<DeflatedChunk> parts = new ArrayList<>();
+        List<EurekaListEntry> chunk = new ArrayList<>();
+        String previousApp = afterApp;
+        for (Iterator<EurekaListEntry> rest = instances.iterator(); rest.hasNext(); ) {
+            EurekaListEntry next = rest.next();
+            chunk.add(next);
+            if (!rest.hasNext() || chunk.size() == MAX_CHUNK_SIZE || endsChunk(next.name())) {
+                parts.add(chunk(previousApp, chunk, format));
+                previousApp = next.name().app();
+                chunk.clear();
+            }
+        }
+        return parts;
+    }
+
+    private static boolean endsChunk(EurekaListEntry.Name name) {
+        return Integer.numberOfLeadingZeros(name.hashCode() * GOLDEN_RATIO) >= CHUNK_BITS;
+    }
+
+    private DeflatedChunk chunk(String previousApp, List<EurekaListEntry> instances, EurekaResponseFormat format) {
+        ChunkKey chunk = new ChunkKey(
+                format,
+                previousApp,
+                instances.stream().map(EurekaListEntry::version).toList());
+        return chunks.find(chunk).orElseGet(() -> {
+            StringBuilder text = new StringBuilder();
+            String previous = previousApp;
+            for (EurekaListEntry listed : instances) {
+                text.append(format.separator(previous, listed.name().app())).append(format.instance(listed));
+                previous = listed.name().app();
+            }
+            DeflatedChunk encoded = new DeflatedChunk(text.toString());
+            chunks.put(chunk, encoded, encoded.bytes() + (long) VERSION_BYTES * instances.size());
+            return encoded;
+        });
+    }
+}

@@ -1,0 +1,164 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.eureka.EurekaApplicationSummaries.Summary;
+import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * A read request of the Eureka API: the full list, the delta, a VIP, an application or an instance.
+ *
+ * @param app the application name, or empty for all applications
+ * @param name the instance id or the VIP, if the kind of query has one
+ */
+record EurekaQuery(Kind kind, String app, String name) {
+    /** How long a change stays in the delta. As on a Eureka server, this covers six fetches of a client. */
+    static final long DELTA_RETENTION_MILLIS = 180_000;
+
+    /** How much longer a change may stay in the delta, so that a delta response can be reused. */
+    private static final long DELTA_STEP_MILLIS = 10_000;
+
+    enum Kind {
+        ALL,
+        DELTA,
+        VIP,
+        SECURE_VIP,
+        APP,
+        INSTANCE
+    }
+
+    /**
+     * The result of a Eureka query.
+     *
+     * @param applications the applications of the full list, which are encoded as a whole; empty for other queries
+     * @param instances the instances of any other query
+     * @param hash the {@code apps__hashcode}: the number of instances per status that an up-to-date client has
+     * @param revision the revision up to which the result is complete
+     */
+    record Result(
+            List<SizedApplication> applications, Collection<EurekaListEntry> instances, String hash, long revision) {}
+
+    /** An application and its number of listed instances, which is at least one. */
+    record SizedApplication(EurekaApplication application, int size) {}
+
+    /** Returns a number that increases whenever the result of this query may change. */
+    long version(long revision, long timeMillis) {
+        return revision + (kind == Kind.DELTA ? timeMillis / DELTA_STEP_MILLIS : 0);
+    }
+
+    Result evaluate(NamespaceView view, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
+        long sinceMillis = view.from().state().timeMillis() - DELTA_RETENTION_MILLIS;
+        return switch (kind) {
+            case ALL -> all(view, summaries, sinceMillis);
+            case DELTA -> delta(view, summaries, sinceMillis);
+            case VIP, SECURE_VIP, APP, INSTANCE -> selection(view, vips);
+        };
+    }
+
+    private static Result all(NamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
+        List<SizedApplication> nonEmpty = new ArrayList<>();
+        EurekaStatusCounts counts = new EurekaStatusCounts();
+        for (EurekaApplication app : EurekaApplication.all(view)) {
+            Summary summary = summaries.of(app, sinceMillis);
+            counts.add(summary.counts());
+            if (summary.size() > 0) {
+                nonEmpty.add(new SizedApplication(app, summary.size()));
+            }
+        }
+        return new Result(
+                nonEmpty, List.of(), counts.hash(), view.from().state().revision());
+    }
+
+    private Result selection(NamespaceView view, EurekaVipIndex vips) {
+        Set<String> apps = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        view.forEachService((service, revision) -> {
+            if (matchesService(service, revision, view.from().view(), vips)) {
+                apps.add(service.service());
+            }
+        });
+        List<EurekaListEntry> matching = EurekaListEntry.sorted(view.instances(apps::contains)).stream()
+                .filter(this::matches)
+                .toList();
+        return new Result(
+                List.of(),
+                matching,
+                EurekaStatusCounts.of(matching).hash(),
+                view.from().state().revision());
+    }
+
+    private boolean matchesService(ServiceKey service, long revision, CatalogView view, EurekaVipIndex vips) {
+        boolean named = app.isEmpty() || service.service().equalsIgnoreCase(app);
+        return switch (kind) {
+            case ALL, DELTA, APP -> named;
+            case VIP, SECURE_VIP -> vips.of(service, revision, view).contains(name);
+            case INSTANCE -> named && view.find(new InstanceKey(service, name)).isPresent();
+        };
+    }
+
+    private boolean matches(EurekaListEntry listed) {
+        return switch (kind) {
+            case ALL, DELTA, APP -> true;
+            case VIP -> listed.hasVip("vipAddress", name);
+            case SECURE_VIP -> listed.hasVip("secureVipAddress", name);
+            case INSTANCE -> listed.name().id().equals(name);
+        };
+    }
+
+    /**
+     * Computes the delta. Additions, updates and the hash code are read from the state, so every node has them. Removals come from the
+     * change history, which a node lacks after loading a snapshot. A client that misses a removal detects the hash code mismatch and
+     * fetches the full list.
+     */
+    private static Result delta(NamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
+        NamespaceView.RecentChanges recent = view.changesSince(sinceMillis);
+        SortedMap<EurekaListEntry.Name, EurekaListEntry> delta = EurekaListEntry.previousVersions(recent.changes());
+        Set<String> reweighted = recent.changes().stream()
+                .filter(change -> EurekaListEntry.hasFractionalWeight(change.before())
+                        != EurekaListEntry.hasFractionalWeight(change.after()))
+                .map(change -> EurekaListEntry.Name.of(change.key()).app())
+                .collect(Collectors.toSet());
+        Map<String, Set<String>> changedIds = delta.keySet().stream()
+                .collect(Collectors.groupingBy(
+                        EurekaListEntry.Name::app, Collectors.mapping(EurekaListEntry.Name::id, Collectors.toSet())));
+        EurekaStatusCounts counts = new EurekaStatusCounts();
+        for (EurekaApplication app : EurekaApplication.all(view)) {
+            Summary summary = summaries.of(app, sinceMillis);
+            counts.add(summary.counts());
+            List<EurekaListEntry> current = reweighted.contains(app.name())
+                    ? app.instances()
+                    : changed(app, summary, changedIds.getOrDefault(app.name(), Set.of()), sinceMillis);
+            current.forEach(listed -> delta.put(listed.name(), listed));
+        }
+        return new Result(List.of(), delta.values(), counts.hash(), recent.revision());
+    }
+
+    /** Returns the application's instances that were changed since the given registry time, or whose ids are in {@code changedIds}. */
+    private static List<EurekaListEntry> changed(
+            EurekaApplication app, Summary summary, Set<String> changedIds, long sinceMillis) {
+        Set<String> ids = new HashSet<>(changedIds);
+        for (EurekaApplicationSummaries.ModifiedInstance instance : summary.recent()) {
+            if (instance.atMillis() >= sinceMillis) {
+                ids.add(instance.id());
+            }
+        }
+        List<EurekaListEntry> changed = new ArrayList<>(ids.size());
+        for (String id : ids) {
+            app.find(id)
+                    .ifPresent(found -> changed.add(new EurekaListEntry(
+                            new EurekaListEntry.Name(app.name(), id), found, summary.weightUnit(), false)));
+        }
+        return changed;
+    }
+}

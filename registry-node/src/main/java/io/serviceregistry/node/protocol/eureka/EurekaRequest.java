@@ -1,0 +1,82 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.QueryParams;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.protocol.eureka.model.EurekaJsonObject;
+import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
+import io.serviceregistry.node.protocol.http.HttpCallerResolver;
+import io.serviceregistry.node.protocol.http.LenientQueryString;
+import io.serviceregistry.node.protocol.http.RawRequestPath;
+import io.serviceregistry.node.sync.eureka.EurekaPeerClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringTokenizer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A request to the Eureka API.
+ *
+ * @param pathParameters the path parameters, by their names in the route
+ */
+record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, String> pathParameters, QueryParams query) {
+    /** The request timeout. The Netflix client waits eight seconds, and should get an error before that so that it tries another node. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Pattern GZIP = Pattern.compile("(?i)\\bgzip\\b(?!\\s*;\\s*q=0(\\.0*)?\\s*(,|$))");
+
+    /** Parses a request. {@code segments} are the segments of the route's path pattern. */
+    static EurekaRequest of(ServiceRequestContext ctx, List<String> segments) {
+        ApiCaller caller = HttpCallerResolver.ofCompatibilityApi(ctx, null);
+        StringTokenizer parts = new StringTokenizer(RawRequestPath.unescape(ctx.path()), "/");
+        Map<String, String> pathParameters = new HashMap<>();
+        for (String segment : segments) {
+            String part = parts.nextToken();
+            if (segment.startsWith(":")) {
+                pathParameters.put(segment.substring(1), RawRequestPath.decodeSegment(part));
+            }
+        }
+        return new EurekaRequest(
+                new ApiCaller(caller.address(), TIMEOUT, caller.credentials()),
+                ctx.request().headers(),
+                pathParameters,
+                LenientQueryString.parse(ctx));
+    }
+
+    /** Returns a path parameter, or an empty string if the route has none of that name. */
+    String pathParameter(String segment) {
+        return pathParameters.getOrDefault(segment, "");
+    }
+
+    String id() {
+        return pathParameters.containsKey("node")
+                ? pathParameter("node") + '/' + pathParameter("id")
+                : pathParameter("id");
+    }
+
+    boolean isFromPeer() {
+        return Boolean.parseBoolean(headers.get(EurekaPeerClient.REPLICATION_HEADER));
+    }
+
+    boolean acceptsGzip() {
+        return headers.getAll(HttpHeaderNames.ACCEPT_ENCODING).stream().anyMatch(GZIP.asPredicate());
+    }
+
+    long dirtyMillis() {
+        return EurekaJsonObject.millis("lastDirtyTimestamp", query.get("lastDirtyTimestamp", ""));
+    }
+
+    EurekaStatus statusValue(String defaultValue) {
+        return EurekaStatus.read("value", query.get("value", defaultValue));
+    }
+
+    Map<String, String> parameters() {
+        return query.stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first));
+    }
+}

@@ -1,0 +1,75 @@
+package io.serviceregistry.node.protocol.eureka;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.http.ProblemDetails;
+import io.serviceregistry.node.protocol.http.ProblemMapper;
+
+/** Builds the empty and JSON responses that Eureka clients expect. */
+final class EurekaResponses {
+    private EurekaResponses() {}
+
+    /** Returns a response without a body. By default, Armeria would write the status text into the body. */
+    static AggregatedHttpResponse empty(HttpStatus status) {
+        return AggregatedHttpResponse.of(headers(status).build());
+    }
+
+    static AggregatedHttpResponse json(HttpStatus status, JsonNode body) {
+        return AggregatedHttpResponse.of(
+                headers(status).contentType(MediaType.JSON).build(), HttpData.ofUtf8(body.toString()));
+    }
+
+    static AggregatedHttpResponse error(HttpStatus status, String message) {
+        return json(status, JsonNodeFactory.instance.objectNode().put("error", message));
+    }
+
+    /**
+     * Converts an exception to an error response. Transient failures get status 503, on which clients try the next node and Eureka servers
+     * resend their batch.
+     */
+    static AggregatedHttpResponse failure(Throwable thrown) {
+        ProblemDetails problem = ProblemMapper.of(withEurekaFieldNames(thrown), ApiErrors.CallKind.READ);
+        boolean retryable = problem.status().equals(HttpStatus.GATEWAY_TIMEOUT)
+                || EurekaInstanceStore.isConflict(thrown)
+                || ApiErrors.cause(thrown) instanceof FeatureLevelRequiredException;
+        return error(retryable ? HttpStatus.SERVICE_UNAVAILABLE : problem.status(), problem.detail());
+    }
+
+    private static Throwable withEurekaFieldNames(Throwable thrown) {
+        if (!(ApiErrors.cause(thrown) instanceof FieldValidationException invalidField)) {
+            return thrown;
+        }
+        return switch (invalidField.field().replaceFirst("^instance\\.", "")) {
+            case "key.service" -> invalidField.withField("app");
+            case "key.instance_id" -> invalidField.withField("instanceId");
+            case "origin.document" ->
+                FieldValidationException.describing(
+                        "metadata",
+                        "too large",
+                        "at most " + InstanceOrigin.MAX_DOCUMENT_BYTES
+                                + " bytes together with the other fields of the instance");
+            default -> thrown;
+        };
+    }
+
+    /**
+     * Returns the headers for a status. A 401 gets a Basic challenge, because some clients send their URL's password only if challenged.
+     */
+    private static ResponseHeadersBuilder headers(HttpStatus status) {
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(status);
+        return status.equals(HttpStatus.UNAUTHORIZED)
+                ? headers.add(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"registry\"")
+                : headers;
+    }
+}

@@ -1,0 +1,158 @@
+package io.serviceregistry.node.protocol.eureka.model;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.core.change.InstanceChange;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.StatusOverride;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An instance in a Eureka list. Cheap to create and compare; {@link #toEureka} does the expensive conversion.
+ *
+ * @param weightUnit the registry weight that is listed as 1 in the instance's application
+ * @param deleted true if a delta reports the instance as deleted
+ */
+public record EurekaListEntry(Name name, InstanceView view, int weightUnit, boolean deleted) {
+    /** The key by which Eureka clients identify an instance. Services whose names differ only in case form one application. */
+    public record Name(String app, String id) implements Comparable<Name> {
+        public static Name of(InstanceKey key) {
+            return new Name(appOf(key.service().service()), key.instanceId());
+        }
+
+        public static String appOf(String service) {
+            return service.toUpperCase(Locale.ROOT);
+        }
+
+        @Override
+        public int compareTo(Name other) {
+            int byApp = app.compareTo(other.app);
+            return byApp != 0 ? byApp : id.compareTo(other.id);
+        }
+    }
+
+    /** The version of a list entry. Entries with equal versions have the same encoding. */
+    public record Version(long leaseId, long revision, boolean selfPreserved, int weightUnit, boolean deleted) {}
+
+    /**
+     * Returns the entries sorted by name, without duplicate names. Weights are divided by 100 only if all weights of the application are
+     * multiples of 100, which preserves their ratios.
+     */
+    public static List<EurekaListEntry> sorted(Stream<InstanceView> instances) {
+        List<EurekaListEntry> all = new ArrayList<>();
+        Map<String, String> apps = new HashMap<>();
+        Set<String> fractionalApps = new HashSet<>();
+        instances.filter(EurekaListEntry::isListable).forEach(view -> {
+            InstanceKey key = view.instance().key();
+            String app = apps.computeIfAbsent(key.service().service(), Name::appOf);
+            all.add(new EurekaListEntry(new Name(app, key.instanceId()), view, InstanceSpec.DEFAULT_WEIGHT, false));
+            if (hasFractionalWeight(view)) {
+                fractionalApps.add(app);
+            }
+        });
+        all.sort(Comparator.comparing(
+                EurekaListEntry::name)); // linear time, unless letter case changes the catalog's order
+        return IntStream.range(0, all.size())
+                .filter(i -> i == all.size() - 1 || all.get(i).name.compareTo(all.get(i + 1).name) != 0)
+                .mapToObj(all::get)
+                .map(listed -> fractionalApps.contains(listed.name.app())
+                        ? new EurekaListEntry(listed.name, listed.view, 1, false)
+                        : listed)
+                .toList();
+    }
+
+    /** Returns the entries of {@link #sorted}, keyed by name. */
+    public static SortedMap<Name, EurekaListEntry> byName(Stream<InstanceView> instances) {
+        SortedMap<Name, EurekaListEntry> all = new TreeMap<>();
+        sorted(instances).forEach(listed -> all.put(listed.name, listed));
+        return all;
+    }
+
+    /**
+     * Returns the instances that were listed before any of the changes, each in the state before its latest change and marked as deleted.
+     * The changes must be ordered newest first.
+     */
+    public static SortedMap<Name, EurekaListEntry> previousVersions(List<InstanceChange> changes) {
+        SortedMap<Name, EurekaListEntry> previous = new TreeMap<>();
+        for (InstanceChange change : changes) {
+            InstanceView before = change.before();
+            if (before != null && isListable(before)) {
+                previous.computeIfAbsent(
+                        Name.of(change.key()),
+                        name -> new EurekaListEntry(name, before, InstanceSpec.DEFAULT_WEIGHT, true));
+            }
+        }
+        return previous;
+    }
+
+    public static boolean hasFractionalWeight(@Nullable InstanceView view) {
+        return view != null && view.instance().spec().weight() % InstanceSpec.DEFAULT_WEIGHT != 0;
+    }
+
+    public static boolean isListable(InstanceView view) {
+        return EurekaMapper.isEurekaRegistered(view.instance())
+                || !view.instance().spec().endpoints().isEmpty();
+    }
+
+    public Instance instance() {
+        return view.instance();
+    }
+
+    public Version version() {
+        return new Version(instance().leaseId(), instance().modifiedRevision(), view.preserved(), weightUnit, deleted);
+    }
+
+    public EurekaStatus status() {
+        if (view.countsAsHealthy()) {
+            return EurekaStatus.UP;
+        }
+        boolean unknown = view.status() == EffectiveStatus.DOWN
+                && EurekaMapper.isEurekaRegistered(instance())
+                && EurekaMapper.instance(instance()).status() == EurekaStatus.UNKNOWN;
+        return unknown ? EurekaStatus.UNKNOWN : EurekaStatus.of(view.status());
+    }
+
+    /** Returns false if the instance is a copy replicated from a Eureka server. */
+    public boolean isLocal() {
+        return !EurekaMapper.isCopy(instance());
+    }
+
+    public boolean hasVip(String field, String vip) {
+        return EurekaVipIndex.parse(EurekaMapper.instance(instance()), field).anyMatch(vip::equals);
+    }
+
+    public EurekaInstance toEureka() {
+        EurekaInstance own = EurekaMapper.instance(instance());
+        StatusOverride override = view.override();
+        EurekaInstance toEureka = own.withStatus(
+                status(),
+                override == null
+                        ? own.override()
+                        : EurekaStatus.of(override.status().effective()));
+        int weight = instance().spec().weight();
+        return weightUnit != 1 && weight == EurekaMapper.weight(own)
+                ? toEureka
+                : toEureka.plusMetadata(Map.of("weight", Integer.toString(weight / weightUnit)));
+    }
+
+    public ObjectNode json() {
+        String change = instance().reason() == ChangeReason.REGISTERED ? "ADDED" : "MODIFIED";
+        return toEureka().json().put("actionType", deleted ? "DELETED" : change); // the JSON tree is a private copy
+    }
+}

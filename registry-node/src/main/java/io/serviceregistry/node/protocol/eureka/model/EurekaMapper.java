@@ -1,0 +1,187 @@
+package io.serviceregistry.node.protocol.eureka.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.node.api.validation.InstanceSanitizer;
+import io.serviceregistry.node.api.validation.LeaseOptions;
+import io.serviceregistry.node.api.validation.ParsedEndpoint;
+import io.serviceregistry.node.api.validation.UnvalidatedInstance;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Maps between Eureka instances and registry instances. Status and metadata map to the registry's own fields, so that every protocol can
+ * change them. All other fields, and metadata that violates the registry's rules, are stored in the origin document.
+ */
+public final class EurekaMapper {
+    private static final String CLIENT_ORIGIN = "eureka";
+    private static final String PEER_ORIGIN = "eureka-peer";
+    private static final Set<String> SECURE_SCHEMES = Set.of("https", "grpcs", "wss");
+    private static final Pattern UNSAFE_IN_ID = Pattern.compile("[^!-~]+");
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private EurekaMapper() {}
+
+    /** Returns the registry key of a Eureka instance. Characters that instance ids do not allow are percent-encoded. */
+    public static InstanceKey key(String namespace, String app, String id) {
+        String encodedId = UNSAFE_IN_ID
+                .matcher(id)
+                .replaceAll(found -> URLEncoder.encode(found.group(), UTF_8).replace("+", "%20"));
+        return InstanceKey.of(namespace, app.toLowerCase(Locale.ROOT), encodedId);
+    }
+
+    public static boolean isEurekaRegistered(Instance instance) {
+        return isCopy(instance) || instance.spec().origin().protocol().equals(CLIENT_ORIGIN);
+    }
+
+    public static boolean isCopy(Instance instance) {
+        return instance.spec().origin().protocol().equals(PEER_ORIGIN);
+    }
+
+    /**
+     * Converts a Eureka instance for registration. The TTL is twice the lease duration, because a Eureka server keeps a renewed lease that
+     * long, and clients whose heartbeat interval equals the duration depend on that. As in Eureka, an expired instance is removed at once.
+     * A duration above the registry's maximum TTL means that the client sends no heartbeats.
+     */
+    public static UnvalidatedInstance draft(InstanceKey key, EurekaInstance instance) {
+        SortedMap<String, String> all = instance.metadata();
+        SortedMap<String, String> valid = InstanceSanitizer.metadata(all);
+        Map<String, String> rest = new TreeMap<>(all);
+        rest.keySet().removeAll(valid.keySet());
+        String amazonZone =
+                instance.json().at("/dataCenterInfo/metadata/availability-zone").asText();
+        long durationMillis = instance.ttl().toMillis();
+        long ttlMillis = Math.min(2 * durationMillis, LeaseOptions.MAX_TTL_MILLIS);
+        return new UnvalidatedInstance(
+                key,
+                endpoints(instance.json()),
+                valid,
+                InstanceSanitizer.tags(
+                        Stream.of(all.getOrDefault("tags", "").split(",")).map(String::strip)),
+                InstanceSanitizer.zone(all.getOrDefault("zone", amazonZone).strip()),
+                weight(instance),
+                instance.status().registryStatus(),
+                List.of(),
+                new LeaseOptions(ttlMillis, durationMillis > LeaseOptions.MAX_TTL_MILLIS, 0L, false),
+                new InstanceOrigin(
+                        instance.copy() ? PEER_ORIGIN : CLIENT_ORIGIN,
+                        instance.withMetadata(rest).json().toString()));
+    }
+
+    /** Returns the weight in registry units. Eureka's default weight of 1 maps to the registry's default weight. */
+    static long weight(EurekaInstance instance) {
+        return InstanceSanitizer.weight(instance.weight() * InstanceSpec.DEFAULT_WEIGHT);
+    }
+
+    /**
+     * Converts a registry instance to Eureka's form, without applying the registry's status overrides or lease expiry. An instance
+     * registered through another protocol must have an endpoint.
+     */
+    public static EurekaInstance instance(Instance instance) {
+        if (!isEurekaRegistered(instance)) {
+            return fromOtherProtocol(instance);
+        }
+        InstanceSpec spec = instance.spec();
+        EurekaInstance stored = new EurekaInstance(document(spec), isCopy(instance)).plusMetadata(spec.metadata());
+        return stored.status().registryStatus() == spec.status()
+                ? stored
+                : stored.withStatus(EurekaStatus.of(spec.status().effective()), EurekaStatus.UNKNOWN);
+    }
+
+    /**
+     * Returns true if the instance is UP and the heartbeat has the stored timestamp or none (0); false is inconclusive. This fast path for
+     * heartbeats avoids parsing the origin document, whose last field is the timestamp.
+     */
+    public static boolean isUpToDate(Instance instance, long dirtyMillis) {
+        InstanceSpec spec = instance.spec();
+        return spec.status() == DeclaredStatus.UP
+                && (dirtyMillis == 0
+                        || spec.origin().document().endsWith(",\"lastDirtyTimestamp\":\"" + dirtyMillis + "\"}"));
+    }
+
+    private static ObjectNode document(InstanceSpec spec) {
+        try {
+            return (ObjectNode) JSON.readTree(spec.origin().document());
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("invalid Eureka origin document of " + spec.key(), e);
+        }
+    }
+
+    /**
+     * Returns the endpoints of an instance. The first is the one that Eureka clients connect to: the host name, with the secure port if it
+     * is enabled.
+     */
+    private static List<Endpoint> endpoints(JsonNode json) {
+        List<Endpoint> endpoints = new ArrayList<>(endpointsAt(json, "hostName"));
+        endpointsAt(json, "ipAddr").stream()
+                .findFirst()
+                .filter(byAddress -> !endpoints.contains(byAddress))
+                .ifPresent(byAddress -> endpoints.add(new Endpoint("ip", byAddress.uri())));
+        return endpoints;
+    }
+
+    private static List<Endpoint> endpointsAt(JsonNode json, String hostField) {
+        String host = json.path(hostField).asText().replaceAll("^\\[|]$", "");
+        return Stream.concat(
+                        endpoint("https", host, json.path("securePort")), endpoint("http", host, json.path("port")))
+                .toList();
+    }
+
+    /** Returns the endpoint for a port, if it is enabled and valid. Spring registers with port 0 before its random port is assigned. */
+    private static Stream<Endpoint> endpoint(String scheme, String host, JsonNode port) {
+        String uri =
+                scheme + "://" + new ParsedEndpoint(scheme, host, port.path("$").asInt()).hostAndPort();
+        return port.path("@enabled").asBoolean() && ParsedEndpoint.isValid(uri)
+                ? Stream.of(new Endpoint(scheme, uri))
+                : Stream.empty();
+    }
+
+    /**
+     * Converts an instance that was registered through another protocol. Its revision serves as {@code lastDirtyTimestamp}, because it is
+     * the same on every node and increases with each change.
+     */
+    private static EurekaInstance fromOtherProtocol(Instance instance) {
+        InstanceSpec spec = instance.spec();
+        String service = spec.key().service().service();
+        ParsedEndpoint first = ParsedEndpoint.of(spec.endpoints().get(0).uri());
+        boolean secure = SECURE_SCHEMES.contains(first.scheme());
+        ObjectNode json = JSON.createObjectNode()
+                .put("instanceId", spec.key().instanceId())
+                .put("app", service)
+                .put("hostName", first.host())
+                .put("ipAddr", first.host())
+                .put("vipAddress", service)
+                .put("secureVipAddress", service)
+                .put("lastDirtyTimestamp", instance.modifiedRevision());
+        json.putObject("port").put("$", first.port()).put("@enabled", !secure);
+        json.putObject("securePort").put("$", first.port()).put("@enabled", secure);
+        json.putObject("dataCenterInfo").put("name", "MyOwn");
+        ObjectNode metadata = json.putObject("metadata");
+        spec.metadata().forEach(metadata::put);
+        if (!spec.zone().isEmpty()) {
+            metadata.put("zone", spec.zone());
+        }
+        if (!spec.tags().isEmpty()) {
+            metadata.put("tags", String.join(",", spec.tags()));
+        }
+        return EurekaInstanceParser.parse(json);
+    }
+}

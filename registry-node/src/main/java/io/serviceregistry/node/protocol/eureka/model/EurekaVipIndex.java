@@ -1,0 +1,74 @@
+package io.serviceregistry.node.protocol.eureka.model;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Caches the Eureka VIP addresses of each service, secure or not, so that a query by VIP reads few services. Thread-safe. */
+public final class EurekaVipIndex {
+    private static final int VIP_OVERHEAD_BYTES = 128;
+
+    /** Maximum number of VIPs per instance. Each costs a permission check, and possibly an entry in the report of missing permissions. */
+    private static final int MAX_ALIASES = 128;
+
+    private static final Pattern PORT = Pattern.compile("(?<=.):\\d+$");
+
+    private record ServiceVips(long revision, Set<String> vips) {}
+
+    private final LruCache<ServiceKey, ServiceVips> cache;
+
+    public EurekaVipIndex(long maxBytes) {
+        this.cache = new LruCache<>(maxBytes);
+    }
+
+    /** Returns the VIPs in a comma-separated field of an instance. */
+    static Stream<String> parse(EurekaInstance instance, String field) {
+        return Stream.of(instance.json().path(field).asText().split(",")).map(String::strip);
+    }
+
+    /**
+     * Returns the names under which an instance can be found through its VIPs, secure or not, without ports: {@code payments:7001} gives
+     * {@code payments}.
+     */
+    public static List<String> aliasesOf(EurekaInstance instance) {
+        List<String> aliases = Stream.concat(parse(instance, "vipAddress"), parse(instance, "secureVipAddress"))
+                .filter(vip -> !vip.isEmpty())
+                .map(vip -> PORT.matcher(vip).replaceFirst(""))
+                .distinct()
+                .toList();
+        if (aliases.size() > MAX_ALIASES) {
+            throw FieldValidationException.describing("vipAddress", aliases.size() + " VIPs", "at most " + MAX_ALIASES);
+        }
+        return aliases;
+    }
+
+    /** Returns the VIPs of a service, including its own name. {@code revision} is the revision of the service's last change in the view. */
+    public Set<String> of(ServiceKey service, long revision, CatalogView view) {
+        return cache.find(service)
+                .filter(cached -> cached.revision() == revision)
+                .map(ServiceVips::vips)
+                .orElseGet(() -> {
+                    Set<String> vips = new HashSet<>(Set.of(service.service()));
+                    view.instancesOf(service).stream()
+                            .map(InstanceView::instance)
+                            .filter(EurekaMapper::isEurekaRegistered)
+                            .map(EurekaMapper::instance)
+                            .flatMap(instance ->
+                                    Stream.concat(parse(instance, "vipAddress"), parse(instance, "secureVipAddress")))
+                            .forEach(vips::add);
+                    cache.put(
+                            service,
+                            new ServiceVips(revision, vips),
+                            vips.stream()
+                                    .mapToLong(vip -> VIP_OVERHEAD_BYTES + 2L * vip.length())
+                                    .sum());
+                    return vips;
+                });
+    }
+}

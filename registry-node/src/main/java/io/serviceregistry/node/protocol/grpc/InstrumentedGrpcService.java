@@ -1,0 +1,104 @@
+package io.serviceregistry.node.protocol.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.CallMetricsRecorder.OperationRecorder;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.time.Clock;
+
+/**
+ * Wraps a gRPC service to report the outcome and duration of each call to a {@link CallMetricsRecorder}. The recorder of each method is looked up
+ * once, when the service is bound.
+ */
+public final class InstrumentedGrpcService implements BindableService {
+    private static final String PROTOCOL = "grpc";
+
+    private final BindableService service;
+    private final CallMetricsRecorder observer;
+    private final Clock clock;
+
+    public InstrumentedGrpcService(BindableService service, CallMetricsRecorder observer, Clock clock) {
+        this.service = service;
+        this.observer = observer;
+        this.clock = clock;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        ServerServiceDefinition plain = service.bindService();
+        ServerServiceDefinition.Builder observed = ServerServiceDefinition.builder(plain.getServiceDescriptor());
+        plain.getMethods().forEach(method -> observed.addMethod(observed(method)));
+        return observed.build();
+    }
+
+    private <Q, R> ServerMethodDefinition<Q, R> observed(ServerMethodDefinition<Q, R> method) {
+        OperationRecorder operation = observer.operation(
+                PROTOCOL, String.valueOf(method.getMethodDescriptor().getBareMethodName()));
+        boolean singleResponse = method.getMethodDescriptor().getType().serverSendsOneMessage();
+        ServerCallHandler<Q, R> handler = method.getServerCallHandler();
+        return method.withServerCallHandler((call, headers) -> {
+            ObservedCall<Q, R> observed = new ObservedCall<>(call, operation, singleResponse, clock);
+            return new SimpleForwardingServerCallListener<>(handler.startCall(observed, headers)) {
+                @Override
+                public void onCancel() {
+                    observed.finished(CallMetricsRecorder.CANCELLED);
+                    super.onCancel();
+                }
+            };
+        });
+    }
+
+    /** A call that reports its outcome when it is closed or cancelled. */
+    private static final class ObservedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        private final OperationRecorder operation;
+        private final boolean singleResponse;
+        private final Clock clock;
+        private final long startNanos;
+        private boolean finished;
+
+        ObservedCall(ServerCall<Q, R> call, OperationRecorder operation, boolean singleResponse, Clock clock) {
+            super(call);
+            this.operation = operation;
+            this.singleResponse = singleResponse;
+            this.clock = clock;
+            this.startNanos = clock.monotonicNanos();
+        }
+
+        @Override
+        public void close(Status status, Metadata trailers) {
+            finished(status.isOk() ? CallMetricsRecorder.OK : outcome(status));
+            super.close(status, trailers);
+        }
+
+        /** Reports the outcome of the call once, for whichever comes first: completion or cancellation. */
+        void finished(String outcome) {
+            synchronized (this) {
+                if (finished) {
+                    return;
+                }
+                finished = true;
+            }
+            if (singleResponse) {
+                operation.onResponse(outcome, clock.monotonicNanos() - startNanos);
+            } else {
+                operation.onStreamClosed(outcome);
+            }
+        }
+
+        /** Returns the name of the error reason that the client receives, or the status code if gRPC itself closed the call. */
+        private static String outcome(Status status) {
+            Throwable cause = status.getCause();
+            return cause == null
+                    ? status.getCode().name()
+                    : ApiErrors.name(ApiErrors.describe(cause).reason());
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.serviceregistry.node.protocol.grpc;
+
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.net.listener.GrpcTlsNegotiator;
+import io.serviceregistry.node.net.listener.GrpcTransport;
+import io.serviceregistry.node.net.listener.PortInUseException;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.listener.ReloadingSslContext;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ProtocolServer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gRPC server of a node that is waiting to bootstrap or join a cluster. Every call fails with {@code UNAVAILABLE} and the reason for
+ * the wait.
+ */
+public final class NotReadyGrpcServer implements ProtocolServer {
+    private final PortListener listener;
+    private final Supplier<NotServingException> reason;
+    private final Server server;
+
+    /** Creates a server that does not listen yet. {@code reason} must not block. */
+    public NotReadyGrpcServer(PortListener listener, Supplier<NotServingException> reason) {
+        this.listener = listener;
+        this.reason = reason;
+        this.server = GrpcTlsNegotiator.server(
+                        GrpcTransport.FOR_CLIENTS,
+                        listener,
+                        ReloadingSslContext.forClients(listener.tls(), "h2"),
+                        UnaryOperator.identity())
+                .directExecutor()
+                .fallbackHandlerRegistry(new AnyMethod())
+                .build();
+    }
+
+    @Override
+    public void start() throws PortInUseException, IOException {
+        listener.listen(server::start);
+    }
+
+    @Override
+    public void close(Duration timeout) throws InterruptedException {
+        server.shutdownNow();
+        server.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private <Q, A> ServerCall.Listener<Q> reject(ServerCall<Q, A> call, Metadata headers) {
+        StatusRuntimeException notReady = GrpcErrorMapper.toStatus(reason.get(), ApiErrors.CallKind.WRITE);
+        call.close(notReady.getStatus(), notReady.getTrailers());
+        return new ServerCall.Listener<>() {};
+    }
+
+    private final class AnyMethod extends HandlerRegistry {
+        @Override
+        public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
+            // No message is read or written, so the marshallers of any method will do.
+            return ServerMethodDefinition.create(
+                    HealthGrpc.getCheckMethod().toBuilder()
+                            .setFullMethodName(name)
+                            .setType(MethodDescriptor.MethodType.UNKNOWN)
+                            .build(),
+                    NotReadyGrpcServer.this::reject);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.serviceregistry.node.protocol.grpc;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.net.limits.MemoryReservation;
+import io.serviceregistry.node.net.limits.ResponseMemoryException;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a unary gRPC call: invokes the API operation, and sends its result or error to the client. */
+public final class UnaryResponder {
+    private static final Logger LOG = LoggerFactory.getLogger(UnaryResponder.class);
+
+    /** Default estimate of the response size of a read, such as a node status or one page of a list. */
+    private static final int READ_BYTES = 16 << 10;
+
+    private UnaryResponder() {}
+
+    /**
+     * Invokes an API operation, reserves response memory, and sends the converted result.
+     *
+     * @param operation converts the request and starts the operation; may throw the operation's exceptions
+     * @param toResponse converts the result, on the thread that completes the operation
+     */
+    public static <A, R> void handle(
+            StreamObserver<R> observer,
+            CallKind kind,
+            Supplier<CompletableFuture<A>> operation,
+            Function<A, R> toResponse) {
+        MemoryReservation reservation = ResponseMemoryInterceptor.reservation();
+        long estimate = kind == CallKind.READ ? READ_BYTES : 0;
+        respond(
+                observer,
+                kind,
+                () -> operation
+                        .get()
+                        .thenCompose(result -> reservation.build(estimate, () -> toResponse.apply(result))));
+    }
+
+    /** Invokes an API operation that reserves its own response memory, and sends its result. */
+    public static <R> void respond(
+            StreamObserver<R> observer, CallKind kind, Supplier<CompletableFuture<R>> operation) {
+        if (observer instanceof ServerCallStreamObserver<R> call) {
+            // With a cancel handler set, gRPC ignores a response to a cancelled call instead of throwing.
+            call.setOnCancelHandler(() -> {});
+        }
+        CompletableFuture<R> answer;
+        try {
+            answer = operation.get();
+        } catch (RuntimeException e) {
+            observer.onError(error(e, kind));
+            return;
+        }
+        var unused = answer.whenComplete((response, failure) -> {
+            if (failure != null) {
+                observer.onError(error(failure, kind));
+            } else {
+                send(observer, response);
+            }
+        });
+    }
+
+    private static <R> void send(StreamObserver<R> observer, R response) {
+        try {
+            observer.onNext(response);
+        } catch (ResponseMemoryException e) {
+            // READ even for a write, which was applied: only its response is lost
+            observer.onError(error(e, CallKind.READ));
+            return;
+        }
+        observer.onCompleted();
+    }
+
+    /** Returns the gRPC error for an exception, and logs the exception if it is unexpected. */
+    public static RuntimeException error(Throwable thrown, CallKind kind) {
+        reason(thrown);
+        return GrpcErrorMapper.toStatus(thrown, kind);
+    }
+
+    /** Returns the error reason for an exception, and logs the exception if it is unexpected. */
+    public static ErrorReason reason(Throwable thrown) {
+        ErrorReason reason = ApiErrors.describe(thrown).reason();
+        if (reason == ErrorReason.ERROR_REASON_INTERNAL) {
+            LOG.error("Unexpected error in a gRPC call", ApiErrors.cause(thrown));
+        }
+        return reason;
+    }
+}

@@ -1,0 +1,100 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.auth.MissingPermissionTracker;
+import io.serviceregistry.node.core.access.AccessRule;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.model.HistoryRecord;
+import io.serviceregistry.proto.v1.HistoryEntry;
+import io.serviceregistry.proto.v1.MissingRight;
+import io.serviceregistry.proto.v1.SetAccessModeRequest;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Converts grants and service history entries to and from the messages of the public API. Token hashes are never included in a response.
+ */
+final class AccessControlMapper {
+    private AccessControlMapper() {}
+
+    static SetGrant command(SetGrantRequest request) {
+        List<AccessRule> rules = new ArrayList<>();
+        for (var rule : request.getRulesList()) {
+            String field = "rules[" + rules.size() + "].verbs";
+            rules.add(new AccessRule(
+                    rule.getVerbsValueList().stream()
+                            .map(number -> verb(field, number))
+                            .toList(),
+                    rule.getNamespace(),
+                    rule.getService()));
+        }
+        return new SetGrant(
+                request.getWho(),
+                rules,
+                request.hasNote() ? request.getNote() : null,
+                request.hasExpiresAfterMillis() ? request.getExpiresAfterMillis() : null,
+                request.getTokenHash());
+    }
+
+    private static AccessVerb verb(String field, int number) {
+        return AccessVerb.find(number)
+                .orElseThrow(() -> new FieldValidationException(
+                        field, Integer.toString(number), "DISCOVER, REGISTER, OPERATE or ADMIN"));
+    }
+
+    static boolean closed(SetAccessModeRequest request) {
+        return switch (request.getMode()) {
+            case ACCESS_MODE_CLOSED -> true;
+            case ACCESS_MODE_OPEN -> false;
+            case ACCESS_MODE_UNSPECIFIED, UNRECOGNIZED ->
+                throw new FieldValidationException("mode", Integer.toString(request.getModeValue()), "OPEN or CLOSED");
+        };
+    }
+
+    static List<io.serviceregistry.proto.v1.Rule> rules(List<AccessRule> rules) {
+        return rules.stream()
+                .map(rule -> io.serviceregistry.proto.v1.Rule.newBuilder()
+                        .addAllVerbsValue(
+                                rule.verbs().stream().map(AccessVerb::number).toList())
+                        .setNamespace(rule.namespace())
+                        .setService(rule.service())
+                        .build())
+                .toList();
+    }
+
+    static io.serviceregistry.proto.v1.Grant grant(Grant grant) {
+        return io.serviceregistry.proto.v1.Grant.newBuilder()
+                .setWho(grant.principal())
+                .addAllRules(rules(grant.rules()))
+                .setNote(grant.note())
+                .setExpiresAtMillis(grant.expiresAtMillis())
+                .build();
+    }
+
+    static MissingRight missing(MissingPermissionTracker.MissingPermission missing) {
+        return MissingRight.newBuilder()
+                .setCaller(missing.caller().toString())
+                .setAddress(missing.caller().address())
+                .setCall(missing.call())
+                .setMissing(missing.missing())
+                .setAllowedAsAnonymous(missing.allowedAsAnonymous())
+                .setCalls(missing.calls())
+                .setAgeMillis(missing.ageMillis())
+                .build();
+    }
+
+    static HistoryEntry entry(HistoryRecord deed) {
+        return HistoryEntry.newBuilder()
+                .setRevision(deed.revision())
+                .setWallMillis(deed.wallMillis())
+                .setInstanceId(deed.key().instanceId())
+                .setReasonValue(deed.reason().number())
+                .setCaller(deed.caller())
+                .setAddress(deed.address())
+                .setDetail(deed.detail())
+                .build();
+    }
+}

@@ -1,0 +1,153 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.node.protocol.common.NodeStatusMapper;
+import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.protocol.grpc.CallerContext;
+import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.ListGrantsRequest;
+import io.serviceregistry.proto.v1.ListGrantsResponse;
+import io.serviceregistry.proto.v1.ListHistoryRequest;
+import io.serviceregistry.proto.v1.ListHistoryResponse;
+import io.serviceregistry.proto.v1.ListMissingRightsRequest;
+import io.serviceregistry.proto.v1.ListMissingRightsResponse;
+import io.serviceregistry.proto.v1.RevokeGrantRequest;
+import io.serviceregistry.proto.v1.RevokeGrantResponse;
+import io.serviceregistry.proto.v1.SetAccessModeRequest;
+import io.serviceregistry.proto.v1.SetAccessModeResponse;
+import io.serviceregistry.proto.v1.SetGrantRequest;
+import io.serviceregistry.proto.v1.SetGrantResponse;
+import io.serviceregistry.proto.v1.WhoAmIRequest;
+import io.serviceregistry.proto.v1.WhoAmIResponse;
+
+/** Serves the gRPC {@code AccessService} by calling {@link GrantOperations} and {@link ServiceHistoryReader}. */
+public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImplBase {
+    private final GrantOperations granting;
+    private final ServiceHistoryReader history;
+    private final ResponseHeaderMapper headers;
+
+    public AccessGrpcService(GrantOperations granting, ServiceHistoryReader history, ResponseHeaderMapper headers) {
+        this.granting = granting;
+        this.history = history;
+        this.headers = headers;
+    }
+
+    @Override
+    public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.READ,
+                () -> granting.self(CallerContext.current()),
+                self -> WhoAmIResponse.newBuilder()
+                        .setHeader(headers.of(self.from()))
+                        .addAllNames(self.names())
+                        .addAllRules(AccessControlMapper.rules(
+                                self.from().permissions().rules()))
+                        .setMode(NodeStatusMapper.accessMode(
+                                !self.from().permissions().unenforced()))
+                        .build());
+    }
+
+    @Override
+    public void setGrant(SetGrantRequest request, StreamObserver<SetGrantResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.WRITE,
+                () -> granting.set(
+                        CallerContext.current(),
+                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        AccessControlMapper.command(request)),
+                position -> SetGrantResponse.newBuilder()
+                        .setHeader(headers.of(position))
+                        .build());
+    }
+
+    @Override
+    public void revokeGrant(RevokeGrantRequest request, StreamObserver<RevokeGrantResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.WRITE,
+                () -> granting.revoke(
+                        CallerContext.current(),
+                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        request.getWho()),
+                position -> RevokeGrantResponse.newBuilder()
+                        .setHeader(headers.of(position))
+                        .build());
+    }
+
+    @Override
+    public void listGrants(ListGrantsRequest request, StreamObserver<ListGrantsResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.READ,
+                () -> granting.page(
+                        CallerContext.current(),
+                        Integer.toUnsignedLong(request.getPageSize()),
+                        request.getPageToken(),
+                        GrpcRequestMapper.read(request.getRead())),
+                page -> ListGrantsResponse.newBuilder()
+                        .setHeader(headers.of(page.from()))
+                        .addAllGrants(page.grants().stream()
+                                .map(AccessControlMapper::grant)
+                                .toList())
+                        .setNextPageToken(page.nextPageToken())
+                        .build());
+    }
+
+    @Override
+    public void setAccessMode(SetAccessModeRequest request, StreamObserver<SetAccessModeResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.WRITE,
+                () -> granting.setClosed(
+                        CallerContext.current(),
+                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        AccessControlMapper.closed(request)),
+                position -> SetAccessModeResponse.newBuilder()
+                        .setHeader(headers.of(position))
+                        .build());
+    }
+
+    @Override
+    public void listMissingRights(
+            ListMissingRightsRequest request, StreamObserver<ListMissingRightsResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.READ,
+                () -> granting.missingPermissions(CallerContext.current()),
+                lacks -> ListMissingRightsResponse.newBuilder()
+                        .setHeader(headers.of(lacks.from()))
+                        .addAllMissing(lacks.report().missing().stream()
+                                .map(AccessControlMapper::missing)
+                                .toList())
+                        .setIncomplete(lacks.report().incomplete())
+                        .build());
+    }
+
+    @Override
+    public void listHistory(ListHistoryRequest request, StreamObserver<ListHistoryResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.READ,
+                () -> history.page(
+                        CallerContext.current(),
+                        new ServiceKey(request.getNamespace(), request.getService()),
+                        request.getInstanceId(),
+                        Integer.toUnsignedLong(request.getPageSize()),
+                        request.getPageToken(),
+                        GrpcRequestMapper.read(request.getRead())),
+                page -> ListHistoryResponse.newBuilder()
+                        .setHeader(headers.of(page.from()))
+                        .addAllEntries(page.entries().stream()
+                                .map(AccessControlMapper::entry)
+                                .toList())
+                        .setNextPageToken(page.nextPageToken())
+                        .build());
+    }
+}

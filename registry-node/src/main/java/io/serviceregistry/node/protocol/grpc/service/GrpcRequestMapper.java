@@ -1,0 +1,353 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
+import io.serviceregistry.node.api.operation.DiscoveryQuery;
+import io.serviceregistry.node.api.operation.DiscoveryQuery.PageRequest;
+import io.serviceregistry.node.api.operation.DiscoveryQuery.PreferredZone;
+import io.serviceregistry.node.api.operation.WatchParameters;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.api.request.RecentChangesQuery;
+import io.serviceregistry.node.api.validation.LeaseOptions;
+import io.serviceregistry.node.api.validation.UnvalidatedInstance;
+import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.NodeAddresses;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.command.ReportCheck;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.model.ZoneKey;
+import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
+import io.serviceregistry.proto.v1.AddMemberRequest;
+import io.serviceregistry.proto.v1.ClearOverrideRequest;
+import io.serviceregistry.proto.v1.Consistency;
+import io.serviceregistry.proto.v1.DiscoverRequest;
+import io.serviceregistry.proto.v1.EffectiveStatus;
+import io.serviceregistry.proto.v1.InstanceFilter;
+import io.serviceregistry.proto.v1.InstanceSpec;
+import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.ListChangesRequest;
+import io.serviceregistry.proto.v1.ProbeKind;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.ReportCheckRequest;
+import io.serviceregistry.proto.v1.ReportedStatus;
+import io.serviceregistry.proto.v1.RequestId;
+import io.serviceregistry.proto.v1.SetOverrideRequest;
+import io.serviceregistry.proto.v1.UpdateRequest;
+import io.serviceregistry.proto.v1.WatchRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts the request messages of the public API to the arguments of API operations.
+ *
+ * <p>Performs only Protobuf-level validation: missing messages, unknown enum values, and flags that are present but false. The API
+ * operations validate the values.
+ */
+final class GrpcRequestMapper {
+    private static final Map<ReportedStatus, DeclaredStatus> STATUSES =
+            ProtoEnumMapper.fromSchema(DeclaredStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
+    private static final Map<io.serviceregistry.proto.v1.CheckStatus, CheckStatus> CHECK_STATUSES =
+            ProtoEnumMapper.fromSchema(
+                    CheckStatus.class, io.serviceregistry.proto.v1.CheckStatus.class, "CHECK_STATUS_");
+    private static final Map<ProbeKind, ProbeSpec.Kind> PROBE_KINDS =
+            ProtoEnumMapper.fromSchema(ProbeSpec.Kind.class, ProbeKind.class, "PROBE_KIND_");
+    private static final Map<InstanceFilter, HealthFilter> FILTERS =
+            ProtoEnumMapper.fromSchema(HealthFilter.class, InstanceFilter.class, "INSTANCE_FILTER_");
+    private static final Map<Consistency, Level> LEVELS =
+            ProtoEnumMapper.fromSchema(Level.class, Consistency.class, "CONSISTENCY_");
+
+    private static final Map<io.serviceregistry.proto.v1.ChangeReason, ChangeReason> REASONS =
+            ProtoEnumMapper.fromSchema(
+                    ChangeReason.class, io.serviceregistry.proto.v1.ChangeReason.class, "CHANGE_REASON_");
+
+    private static final String SCOPE_RULE = "one of key, service and zone";
+
+    private GrpcRequestMapper() {}
+
+    static io.serviceregistry.node.core.command.RequestId request(RequestId request) {
+        return new io.serviceregistry.node.core.command.RequestId(
+                request.getClientId(),
+                request.getSequence(),
+                request.getLowestUnanswered(),
+                request.getIssuedAtMillis());
+    }
+
+    static InstanceKey key(String field, boolean present, io.serviceregistry.proto.v1.InstanceKey key) {
+        require(field, present);
+        return InstanceKey.of(key.getNamespace(), key.getService(), key.getInstanceId());
+    }
+
+    static OverrideScope scope(SetOverrideRequest request) {
+        return switch (request.getScopeCase()) {
+            case KEY -> OverrideScope.of(key("key", true, request.getKey()));
+            case SERVICE -> OverrideScope.of(service(request.getService()));
+            case ZONE -> OverrideScope.of(zone(request.getZone()));
+            case SCOPE_NOT_SET -> throw FieldValidationException.describing("scope", "absent", SCOPE_RULE);
+        };
+    }
+
+    static OverrideScope scope(ClearOverrideRequest request) {
+        return switch (request.getScopeCase()) {
+            case KEY -> OverrideScope.of(key("key", true, request.getKey()));
+            case SERVICE -> OverrideScope.of(service(request.getService()));
+            case ZONE -> OverrideScope.of(zone(request.getZone()));
+            case SCOPE_NOT_SET -> throw FieldValidationException.describing("scope", "absent", SCOPE_RULE);
+        };
+    }
+
+    private static ServiceKey service(io.serviceregistry.proto.v1.ServiceKey key) {
+        return new ServiceKey(key.getNamespace(), key.getService());
+    }
+
+    private static ZoneKey zone(io.serviceregistry.proto.v1.ZoneKey key) {
+        return new ZoneKey(key.getNamespace(), key.getZone());
+    }
+
+    static ClusterMember member(AddMemberRequest request) {
+        if (!ClusterConfig.isValidId(request.getNodeId())) {
+            throw new FieldValidationException("node_id", request.getNodeId(), ClusterConfig.ID_RULE);
+        }
+        SortedMap<PortType, HostPort> addresses = new TreeMap<>();
+        addresses.put(PortType.GRPC, address("grpc_address", request.getGrpcAddress()));
+        addresses.put(PortType.PEER, address("peer_address", request.getPeerAddress()));
+        addresses.put(PortType.RAFT, address("raft_address", request.getRaftAddress()));
+        if (!request.getHttpAddress().isEmpty()) {
+            addresses.put(PortType.HTTP, address("http_address", request.getHttpAddress()));
+        }
+        return new ClusterMember(request.getNodeId(), new NodeAddresses(addresses));
+    }
+
+    private static HostPort address(String field, String text) {
+        try {
+            return HostPort.parse(field, text);
+        } catch (ConfigException e) {
+            throw new FieldValidationException(field, text, HostPort.SYNTAX);
+        }
+    }
+
+    static UnvalidatedInstance instance(RegisterRequest request) {
+        require("instance", request.hasInstance());
+        InstanceSpec spec = request.getInstance();
+        return new UnvalidatedInstance(
+                key("instance.key", spec.hasKey(), spec.getKey()),
+                endpoints(spec),
+                spec.getMetadataMap(),
+                spec.getTagsList(),
+                spec.getZone(),
+                Integer.toUnsignedLong(spec.getWeight()),
+                status("instance.status", spec.getStatus(), spec.getStatusValue()),
+                checks("instance.checks", spec.getChecksList()),
+                lease("instance.lease", spec.getLease()));
+    }
+
+    static Condition condition(RegisterRequest request) {
+        return switch (request.getConditionCase()) {
+            case CONDITION_NOT_SET -> Condition.NONE;
+            case IF_ABSENT -> {
+                requireTrue("if_absent", request.getIfAbsent());
+                yield Condition.IF_ABSENT;
+            }
+            case PREVIOUS_LEASE_ID -> Condition.PREVIOUS_LEASE;
+        };
+    }
+
+    static UnvalidatedUpdate update(UpdateRequest request) {
+        return new UnvalidatedUpdate(
+                key("key", request.hasKey(), request.getKey()),
+                request.getLeaseId(),
+                request.getExpectedRevision(),
+                status("status", request.getStatus(), request.getStatusValue()),
+                request.hasMetadata() ? request.getMetadata().getEntriesMap() : null,
+                request.hasChecks()
+                        ? checks("checks.checks", request.getChecks().getChecksList())
+                        : null,
+                request.hasWeight() ? Integer.toUnsignedLong(request.getWeight()) : null);
+    }
+
+    static ReportCheck report(ReportCheckRequest request) {
+        return new ReportCheck(
+                key("key", request.hasKey(), request.getKey()),
+                request.getLeaseId(),
+                request.getName(),
+                requireKnown("status", CHECK_STATUSES, request.getStatus(), request.getStatusValue()),
+                request.getOutput(),
+                request.hasProbe() ? probe("probe", request.getProbe()) : null);
+    }
+
+    static long[] leaseIds(List<Long> leaseIds) {
+        long[] ids = new long[leaseIds.size()];
+        for (int i = 0; i < ids.length; i++) {
+            ids[i] = leaseIds.get(i);
+        }
+        return ids;
+    }
+
+    static HealthFilter filter(InstanceFilter filter, int number) {
+        return number == 0 ? HealthFilter.HEALTHY : requireKnown("filter", FILTERS, filter, number);
+    }
+
+    static DiscoveryQuery discover(DiscoverRequest request) {
+        return new DiscoveryQuery(
+                new ServiceKey(request.getNamespace(), request.getService()),
+                filter(request.getFilter(), request.getFilterValue()),
+                request.getSelector(),
+                new PreferredZone(request.getPreferredZone(), Integer.toUnsignedLong(request.getMinInZone())),
+                new PageRequest(Integer.toUnsignedLong(request.getLimit()), request.getPageToken()),
+                read(request.getRead()));
+    }
+
+    static ReadParameters read(io.serviceregistry.proto.v1.ReadOptions read) {
+        Level level = read.getConsistencyValue() == 0
+                ? Level.LINEARIZABLE
+                : requireKnown("read.consistency", LEVELS, read.getConsistency(), read.getConsistencyValue());
+        return new ReadParameters(level, read.getMinRevision(), read.getMaxAgeMillis());
+    }
+
+    static WatchParameters watch(WatchRequest request) {
+        return new WatchParameters(
+                request.getNamespace(),
+                request.getServicesList(),
+                filter(request.getFilter(), request.getFilterValue()),
+                request.getSelector(),
+                read(request.getRead()),
+                request.hasResume()
+                        ? Optional.of(new WatchParameters.ResumePoint(
+                                request.getResume().getClusterId(),
+                                request.getResume().getFoundingId(),
+                                request.getResume().getRevision()))
+                        : Optional.empty());
+    }
+
+    static RecentChangesQuery changes(ListChangesRequest request) {
+        List<ChangeReason> reasons = new ArrayList<>(request.getReasonsCount());
+        for (int i = 0; i < request.getReasonsCount(); i++) {
+            reasons.add(requireKnown("reasons[" + i + ']', REASONS, request.getReasons(i), request.getReasonsValue(i)));
+        }
+        return new RecentChangesQuery(
+                request.getNamespace(),
+                request.getService(),
+                request.getInstanceId(),
+                reasons,
+                request.getSinceMillis(),
+                request.getUntilMillis());
+    }
+
+    /** Converts and validates the status of a status override, which the public API declares as an {@code EffectiveStatus}. */
+    static DeclaredStatus overrideStatus(EffectiveStatus status, int number) {
+        return switch (status) {
+            case EFFECTIVE_STATUS_DRAINING -> DeclaredStatus.DRAINING;
+            case EFFECTIVE_STATUS_OUT_OF_SERVICE -> DeclaredStatus.OUT_OF_SERVICE;
+            case EFFECTIVE_STATUS_DOWN -> DeclaredStatus.DOWN;
+            case EFFECTIVE_STATUS_UNSPECIFIED,
+                    EFFECTIVE_STATUS_UP,
+                    EFFECTIVE_STATUS_WARN,
+                    EFFECTIVE_STATUS_STARTING,
+                    EFFECTIVE_STATUS_LAPSED,
+                    UNRECOGNIZED ->
+                throw new FieldValidationException("status", enumText(status, number), AdminOperations.OVERRIDE_RULE);
+        };
+    }
+
+    private static List<Endpoint> endpoints(InstanceSpec spec) {
+        List<Endpoint> endpoints = new ArrayList<>(spec.getEndpointsCount());
+        spec.getEndpointsList().forEach(endpoint -> endpoints.add(new Endpoint(endpoint.getName(), endpoint.getUri())));
+        return endpoints;
+    }
+
+    private static List<HealthCheck> checks(String path, List<io.serviceregistry.proto.v1.Check> checks) {
+        List<HealthCheck> mapped = new ArrayList<>(checks.size());
+        for (int i = 0; i < checks.size(); i++) {
+            io.serviceregistry.proto.v1.Check check = checks.get(i);
+            String field = path + '[' + i + ']';
+            CheckStatus status = check.hasProbe() && check.getStatusValue() == 0
+                    ? CheckStatus.CRITICAL
+                    : requireKnown(field + ".status", CHECK_STATUSES, check.getStatus(), check.getStatusValue());
+            mapped.add(new HealthCheck(
+                    check.getName(),
+                    status,
+                    check.getOutput(),
+                    check.hasProbe() ? probe(field + ".probe", check.getProbe()) : null,
+                    check.getRemoveAfterMillis(),
+                    HealthCheck.NO_TIMESTAMP));
+        }
+        return mapped;
+    }
+
+    private static ProbeSpec probe(String path, io.serviceregistry.proto.v1.Probe probe) {
+        return new ProbeSpec(
+                requireKnown(path + ".kind", PROBE_KINDS, probe.getKind(), probe.getKindValue()),
+                probe.getEndpoint(),
+                probe.getPath(),
+                probe.getMethod(),
+                new TreeMap<>(probe.getHeadersMap()),
+                probe.getStatusesList(),
+                probe.getBodyContains(),
+                probe.getSkipVerify(),
+                probe.getIntervalMillis(),
+                probe.getTimeoutMillis(),
+                probe.getSuccesses(),
+                probe.getFailures());
+    }
+
+    private static LeaseOptions lease(String path, LeasePolicy lease) {
+        if (lease.hasNoTtl()) {
+            requireTrue(path + ".no_ttl", lease.getNoTtl());
+        }
+        if (lease.hasNeverRemove()) {
+            requireTrue(path + ".never_remove", lease.getNeverRemove());
+        }
+        return new LeaseOptions(
+                lease.hasTtlMillis() ? lease.getTtlMillis() : null,
+                lease.hasNoTtl(),
+                lease.hasRemoveAfterMillis() ? lease.getRemoveAfterMillis() : null,
+                lease.hasNeverRemove());
+    }
+
+    private static @Nullable DeclaredStatus status(String field, ReportedStatus status, int number) {
+        return number == 0 ? null : requireKnown(field, STATUSES, status, number);
+    }
+
+    private static <S extends Enum<S>, T> T requireKnown(String field, Map<S, T> pairs, S value, int number) {
+        T found = pairs.get(value);
+        if (found == null) {
+            throw new FieldValidationException(field, enumText(value, number), "one of " + pairs.keySet());
+        }
+        return found;
+    }
+
+    private static String enumText(Enum<?> value, int number) {
+        return value.name().equals("UNRECOGNIZED") ? Integer.toString(number) : value.name();
+    }
+
+    private static void require(String field, boolean present) {
+        if (!present) {
+            throw FieldValidationException.describing(field, "absent", "present");
+        }
+    }
+
+    private static void requireTrue(String field, boolean value) {
+        if (!value) {
+            throw new FieldValidationException(field, "false", "true, or absent");
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
+import io.serviceregistry.node.watch.WatchHistory.HistoryItem;
+import io.serviceregistry.proto.v1.Endpoint;
+import io.serviceregistry.proto.v1.LeasePolicy;
+import io.serviceregistry.proto.v1.Override;
+import io.serviceregistry.proto.v1.PastChange;
+import io.serviceregistry.proto.v1.ProbeKind;
+import io.serviceregistry.proto.v1.ReportedStatus;
+import io.serviceregistry.proto.v1.ServiceKey;
+import io.serviceregistry.proto.v1.ZoneKey;
+import java.util.Map;
+
+/** Converts instances to the messages of the public API. */
+final class InstanceProtoMapper {
+    private static final Map<EffectiveStatus, io.serviceregistry.proto.v1.EffectiveStatus> EFFECTIVE =
+            ProtoEnumMapper.toSchema(
+                    EffectiveStatus.class, io.serviceregistry.proto.v1.EffectiveStatus.class, "EFFECTIVE_STATUS_");
+    private static final Map<DeclaredStatus, ReportedStatus> REPORTED =
+            ProtoEnumMapper.toSchema(DeclaredStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
+    private static final Map<CheckStatus, io.serviceregistry.proto.v1.CheckStatus> CHECKS =
+            ProtoEnumMapper.toSchema(CheckStatus.class, io.serviceregistry.proto.v1.CheckStatus.class, "CHECK_STATUS_");
+    private static final Map<ProbeSpec.Kind, ProbeKind> PROBE_KINDS =
+            ProtoEnumMapper.toSchema(ProbeSpec.Kind.class, ProbeKind.class, "PROBE_KIND_");
+    private static final Map<ChangeReason, io.serviceregistry.proto.v1.ChangeReason> REASONS = ProtoEnumMapper.toSchema(
+            ChangeReason.class, io.serviceregistry.proto.v1.ChangeReason.class, "CHANGE_REASON_");
+
+    private InstanceProtoMapper() {}
+
+    static io.serviceregistry.proto.v1.Instance instance(InstanceView view, ReadView from) {
+        return withoutLease(view).toBuilder().mergeFrom(leaseFields(view, from)).build();
+    }
+
+    /**
+     * Returns an instance message without lease fields. It changes only if the instance, its status override or its self-preservation state
+     * changes.
+     */
+    static io.serviceregistry.proto.v1.Instance withoutLease(InstanceView view) {
+        Instance instance = view.instance();
+        io.serviceregistry.proto.v1.Instance.Builder mapped = io.serviceregistry.proto.v1.Instance.newBuilder()
+                .setSpec(spec(instance.spec()))
+                .setLeaseId(instance.leaseId())
+                .setStatus(status(view.status()))
+                .setHeld(view.preserved())
+                .setHealthy(view.countsAsHealthy())
+                .setRegisteredRevision(instance.registeredRevision())
+                .setModifiedRevision(instance.modifiedRevision())
+                .setRegisteredAtMillis(instance.registeredAtMillis())
+                .setModifiedAtMillis(instance.modifiedAtMillis())
+                .setReason(ProtoEnumMapper.of(REASONS, instance.reason()))
+                .setLapses(instance.expiryCount());
+        StatusOverride override = view.override();
+        if (override != null) {
+            mapped.setOverride(override(override));
+        }
+        return mapped.build();
+    }
+
+    /**
+     * Returns an instance message with only the lease fields, as of the given view. Merged with {@link #withoutLease}, it gives the
+     * complete instance.
+     */
+    static io.serviceregistry.proto.v1.Instance leaseFields(InstanceView view, ReadView from) {
+        Instance instance = view.instance();
+        io.serviceregistry.proto.v1.Instance.Builder mapped = io.serviceregistry.proto.v1.Instance.newBuilder();
+        from.leaseOf(instance).ifPresent(lease -> {
+            mapped.setRenewals(lease.renewals());
+            if (!instance.expired()) {
+                from.remainingMillis(lease).ifPresent(mapped::setLeaseRemainingMillis);
+            }
+        });
+        return mapped.build();
+    }
+
+    static io.serviceregistry.proto.v1.EffectiveStatus status(EffectiveStatus status) {
+        return ProtoEnumMapper.of(EFFECTIVE, status);
+    }
+
+    static io.serviceregistry.proto.v1.InstanceSpec spec(InstanceSpec spec) {
+        io.serviceregistry.proto.v1.InstanceSpec.Builder mapped = io.serviceregistry.proto.v1.InstanceSpec.newBuilder()
+                .setKey(key(spec.key()))
+                .putAllMetadata(spec.metadata())
+                .addAllTags(spec.tags())
+                .setZone(spec.zone())
+                .setWeight(spec.weight())
+                .setStatus(ProtoEnumMapper.of(REPORTED, spec.status()))
+                .setLease(lease(spec));
+        spec.endpoints()
+                .forEach(endpoint -> mapped.addEndpoints(
+                        Endpoint.newBuilder().setName(endpoint.name()).setUri(endpoint.uri())));
+        spec.checks().forEach(check -> mapped.addChecks(check(check)));
+        return mapped.build();
+    }
+
+    static io.serviceregistry.proto.v1.InstanceKey key(InstanceKey key) {
+        return io.serviceregistry.proto.v1.InstanceKey.newBuilder()
+                .setNamespace(key.service().namespace())
+                .setService(key.service().service())
+                .setInstanceId(key.instanceId())
+                .build();
+    }
+
+    /** Converts a past change. Omits the instance itself, because old versions are not retained for long and would make a page large. */
+    static PastChange past(HistoryItem past) {
+        InstanceView before = past.change().before();
+        InstanceView after = past.change().after();
+        PastChange.Builder mapped = PastChange.newBuilder()
+                .setRevision(past.revision())
+                .setRegistryTimeMillis(past.timeMillis())
+                .setKey(key(past.change().key()))
+                .setReason(ProtoEnumMapper.of(REASONS, past.change().reason()));
+        if (before != null) {
+            mapped.setPreviousStatus(status(before.status()));
+        }
+        if (after != null) {
+            mapped.setStatus(status(after.status())).setHeld(after.preserved());
+        }
+        return mapped.build();
+    }
+
+    private static LeasePolicy lease(InstanceSpec spec) {
+        LeasePolicy.Builder lease = LeasePolicy.newBuilder();
+        if (spec.ttlMillis() == InstanceSpec.NO_TTL) {
+            lease.setNoTtl(true);
+        } else {
+            lease.setTtlMillis(spec.ttlMillis());
+        }
+        if (spec.removeAfterMillis() == InstanceSpec.NEVER_REMOVE) {
+            lease.setNeverRemove(true);
+        } else {
+            lease.setRemoveAfterMillis(spec.removeAfterMillis());
+        }
+        return lease.build();
+    }
+
+    private static io.serviceregistry.proto.v1.Check check(HealthCheck check) {
+        io.serviceregistry.proto.v1.Check.Builder mapped = io.serviceregistry.proto.v1.Check.newBuilder()
+                .setName(check.name())
+                .setStatus(ProtoEnumMapper.of(CHECKS, check.status()))
+                .setOutput(check.output())
+                .setRemoveAfterMillis(check.removeAfterMillis())
+                .setSinceMillis(check.sinceMillis());
+        if (check.probe() != null) {
+            mapped.setProbe(probe(check.probe().withoutSecrets()));
+        }
+        return mapped.build();
+    }
+
+    private static io.serviceregistry.proto.v1.Probe probe(ProbeSpec probe) {
+        return io.serviceregistry.proto.v1.Probe.newBuilder()
+                .setKind(ProtoEnumMapper.of(PROBE_KINDS, probe.kind()))
+                .setEndpoint(probe.endpoint())
+                .setPath(probe.path())
+                .setMethod(probe.method())
+                .putAllHeaders(probe.headers())
+                .addAllStatuses(probe.statuses())
+                .setBodyContains(probe.bodyContains())
+                .setSkipVerify(probe.skipVerify())
+                .setIntervalMillis(probe.intervalMillis())
+                .setTimeoutMillis(probe.timeoutMillis())
+                .setSuccesses(probe.successes())
+                .setFailures(probe.failures())
+                .build();
+    }
+
+    static Override override(StatusOverride override) {
+        Override.Builder mapped = Override.newBuilder()
+                .setStatus(status(override.status().effective()))
+                .setReason(override.reason())
+                .setOwner(override.owner())
+                .setExpiresAtMillis(override.expiresAtMillis());
+        return override.scope()
+                .map(
+                        instance -> mapped.setInstance(key(instance)),
+                        service -> mapped.setService(ServiceKey.newBuilder()
+                                .setNamespace(service.namespace())
+                                .setService(service.service())),
+                        zone -> mapped.setZone(ZoneKey.newBuilder()
+                                .setNamespace(zone.namespace())
+                                .setZone(zone.zone())))
+                .build();
+    }
+}

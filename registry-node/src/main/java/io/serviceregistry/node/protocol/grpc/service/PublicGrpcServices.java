@@ -1,0 +1,49 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import io.grpc.BindableService;
+import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.replication.ConsensusView;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** Creates the gRPC services of the public {@code registry.v1} API, which both the gRPC server and the REST API use. */
+public final class PublicGrpcServices {
+    private PublicGrpcServices() {}
+
+    /**
+     * Returns the gRPC services that expose the given API operations.
+     *
+     * @param backups runs one task per backup, which blocks until the client has read the backup
+     * @param largeResponses builds the responses that would occupy an event loop for too long
+     */
+    public static List<BindableService> of(
+            ApiOperations operations,
+            AdmissionControl admission,
+            ClusterTopology cluster,
+            ConsensusView consensus,
+            Executor backups,
+            Executor largeResponses) {
+        ResponseHeaderMapper headers = new ResponseHeaderMapper(cluster, consensus, admission::foundingId);
+        return List.of(
+                new RegistrationGrpcService(operations.registrations(), admission, headers),
+                new DiscoveryGrpcService(
+                        operations.discovery(),
+                        operations.namespaces(),
+                        operations.pastChanges(),
+                        operations.watches(),
+                        largeResponses,
+                        headers),
+                new AdminGrpcService(
+                        operations.administration(),
+                        operations.overrides(),
+                        operations.backups(),
+                        backups,
+                        cluster,
+                        consensus,
+                        headers),
+                new AccessGrpcService(operations.granting(), operations.history(), headers));
+    }
+}

@@ -1,0 +1,120 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.protocol.grpc.CallerContext;
+import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import io.serviceregistry.proto.v1.DeregisterRequest;
+import io.serviceregistry.proto.v1.DeregisterResponse;
+import io.serviceregistry.proto.v1.KeepAliveRequest;
+import io.serviceregistry.proto.v1.KeepAliveResponse;
+import io.serviceregistry.proto.v1.RegisterRequest;
+import io.serviceregistry.proto.v1.RegisterResponse;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.proto.v1.RenewRequest;
+import io.serviceregistry.proto.v1.RenewResponse;
+import io.serviceregistry.proto.v1.ReportCheckRequest;
+import io.serviceregistry.proto.v1.ReportCheckResponse;
+import io.serviceregistry.proto.v1.UpdateRequest;
+import io.serviceregistry.proto.v1.UpdateResponse;
+
+/** Serves the gRPC {@code RegistrationService} by calling {@link RegistrationOperations}. */
+public final class RegistrationGrpcService extends RegistrationServiceGrpc.RegistrationServiceImplBase {
+    private final RegistrationOperations registrations;
+    private final ResponseHeaderMapper headers;
+    private final OpenKeepAliveStreams streams = new OpenKeepAliveStreams();
+
+    /** Creates the service. Its renewal streams are closed when {@code admission} stops. */
+    public RegistrationGrpcService(
+            RegistrationOperations registrations, AdmissionControl admission, ResponseHeaderMapper headers) {
+        this.registrations = registrations;
+        admission.whenStopping(() -> streams.closeAll(AdmissionControl.stopping()));
+        this.headers = headers;
+    }
+
+    @Override
+    public void register(RegisterRequest request, StreamObserver<RegisterResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.WRITE,
+                () -> registrations.register(
+                        CallerContext.current(),
+                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.instance(request),
+                        GrpcRequestMapper.condition(request),
+                        request.getPreviousLeaseId()),
+                registered -> RegisterResponse.newBuilder()
+                        .setHeader(headers.of(registered.position()))
+                        .setLeaseId(registered.leaseId())
+                        .setTtlMillis(registered.ttlMillis())
+                        .build());
+    }
+
+    @Override
+    public void renew(RenewRequest request, StreamObserver<RenewResponse> observer) {
+        long[] leaseIds = GrpcRequestMapper.leaseIds(request.getLeaseIdsList());
+        UnaryResponder.handle(
+                observer,
+                CallKind.WRITE,
+                () -> registrations.renew(CallerContext.current(), leaseIds),
+                renewed -> RenewResponse.newBuilder()
+                        .setHeader(headers.of(renewed.position()))
+                        .addAllRenewals(RenewalMapper.all(leaseIds, renewed))
+                        .build());
+    }
+
+    @Override
+    public StreamObserver<KeepAliveRequest> keepAlive(StreamObserver<KeepAliveResponse> observer) {
+        return KeepAliveStream.open(
+                (ServerCallStreamObserver<KeepAliveResponse>) observer, registrations, headers, streams);
+    }
+
+    @Override
+    public void update(UpdateRequest request, StreamObserver<UpdateResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.WRITE,
+                () -> registrations.update(
+                        CallerContext.current(),
+                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.update(request)),
+                updated -> UpdateResponse.newBuilder()
+                        .setHeader(headers.of(updated.position()))
+                        .setModifiedRevision(updated.modifiedRevision())
+                        .build());
+    }
+
+    @Override
+    public void reportCheck(ReportCheckRequest request, StreamObserver<ReportCheckResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.WRITE,
+                () -> registrations.reportCheck(
+                        CallerContext.current(),
+                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.report(request)),
+                updated -> ReportCheckResponse.newBuilder()
+                        .setHeader(headers.of(updated.position()))
+                        .setModifiedRevision(updated.modifiedRevision())
+                        .build());
+    }
+
+    @Override
+    public void deregister(DeregisterRequest request, StreamObserver<DeregisterResponse> observer) {
+        UnaryResponder.handle(
+                observer,
+                CallKind.WRITE,
+                () -> registrations.deregister(
+                        CallerContext.current(),
+                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.key("key", request.hasKey(), request.getKey()),
+                        request.getLeaseId()),
+                position -> DeregisterResponse.newBuilder()
+                        .setHeader(headers.of(position))
+                        .build());
+    }
+}

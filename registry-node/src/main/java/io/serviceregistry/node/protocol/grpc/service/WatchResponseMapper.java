@@ -1,0 +1,116 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import io.serviceregistry.node.api.operation.WatchOperations;
+import io.serviceregistry.node.api.operation.WatchParameters;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
+import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.watch.WatchEvent;
+import io.serviceregistry.node.watch.WatchMessage;
+import io.serviceregistry.proto.door.v1.EncodedWatchChanges;
+import io.serviceregistry.proto.door.v1.EncodedWatchEvent;
+import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
+import io.serviceregistry.proto.door.v1.EncodedWatchSnapshot;
+import io.serviceregistry.proto.v1.ResyncReason;
+import io.serviceregistry.proto.v1.WatchBookmark;
+import io.serviceregistry.proto.v1.WatchEventKind;
+import io.serviceregistry.proto.v1.WatchResync;
+import io.serviceregistry.proto.v1.WatchSynced;
+import io.serviceregistry.proto.v1.WatchedService;
+import java.util.Map;
+
+/** Converts watch output to the messages of the public API. Instance encodings are cached, and shared by all watches and lookups. */
+final class WatchResponseMapper {
+    private static final Map<WatchEvent.Kind, WatchEventKind> KINDS =
+            ProtoEnumMapper.toSchema(WatchEvent.Kind.class, WatchEventKind.class, "WATCH_EVENT_KIND_");
+    private static final Map<WatchMessage.Resync.Reason, ResyncReason> RESYNCS =
+            ProtoEnumMapper.toSchema(WatchMessage.Resync.Reason.class, ResyncReason.class, "RESYNC_REASON_");
+    private static final Map<ChangeReason, io.serviceregistry.proto.v1.ChangeReason> REASONS = ProtoEnumMapper.toSchema(
+            ChangeReason.class, io.serviceregistry.proto.v1.ChangeReason.class, "CHANGE_REASON_");
+
+    private final ResponseHeaderMapper headers;
+    private final ProtobufInstanceCache encoded;
+    private final WatchOperations watches;
+
+    WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache encoded, WatchOperations watches) {
+        this.headers = headers;
+        this.encoded = encoded;
+        this.watches = watches;
+    }
+
+    EncodedWatchResponse response(WatchMessage content, WatchParameters query) {
+        EncodedWatchResponse.Builder response = EncodedWatchResponse.newBuilder();
+        if (content instanceof WatchMessage.Changes changes) {
+            response.setChanges(changes(changes));
+        } else if (content instanceof WatchMessage.Snapshot snapshot) {
+            response.setSnapshot(snapshot(snapshot));
+        } else if (content instanceof WatchMessage.Synced synced) {
+            response.setSynced(synced(synced, query));
+        } else if (content instanceof WatchMessage.Bookmark bookmark) {
+            response.setBookmark(WatchBookmark.newBuilder()
+                    .setHeader(headers.of(watches.now()))
+                    .setRevision(bookmark.revision())
+                    .setReconnectSpreadMillis(watches.reconnectSpreadMillis()));
+        } else if (content instanceof WatchMessage.Resync resync) {
+            response.setResync(WatchResync.newBuilder().setReason(ProtoEnumMapper.of(RESYNCS, resync.reason())));
+        }
+        return response.build();
+    }
+
+    private EncodedWatchChanges changes(WatchMessage.Changes changes) {
+        EncodedWatchChanges.Builder mapped = EncodedWatchChanges.newBuilder()
+                .setFromRevision(changes.fromRevision())
+                .setToRevision(changes.toRevision())
+                .setCoalesced(changes.coalesced())
+                .setContinues(changes.continues());
+        changes.events().forEach(event -> mapped.addEvents(event(event)));
+        return mapped.build();
+    }
+
+    private EncodedWatchEvent event(WatchEvent event) {
+        EncodedWatchEvent.Builder mapped = EncodedWatchEvent.newBuilder()
+                .setKind(ProtoEnumMapper.of(KINDS, event.kind()))
+                .setRevision(event.revision())
+                .setKey(InstanceProtoMapper.key(event.key()))
+                .setReason(ProtoEnumMapper.of(REASONS, event.reason()));
+        InstanceView instance = event.instance();
+        if (instance != null) {
+            mapped.setInstance(encoded.withoutLease(instance));
+        }
+        EffectiveStatus previous = event.previousStatus();
+        if (previous != null) {
+            mapped.setPreviousStatus(InstanceProtoMapper.status(previous));
+        }
+        return mapped.build();
+    }
+
+    private EncodedWatchSnapshot snapshot(WatchMessage.Snapshot snapshot) {
+        EncodedWatchSnapshot.Builder mapped = EncodedWatchSnapshot.newBuilder();
+        snapshot.instances().forEach(instance -> mapped.addInstances(encoded.withoutLease(instance)));
+        return mapped.build();
+    }
+
+    private WatchSynced synced(WatchMessage.Synced synced, WatchParameters query) {
+        ReadView now = watches.now();
+        WatchSynced.Builder mapped = WatchSynced.newBuilder()
+                .setHeader(
+                        now.isAgeUnknown()
+                                ? headers.of(new ReadView(synced.view(), now.ageMillis(), now.permissions()))
+                                : headers.of(synced.view()))
+                .setReconnectSpreadMillis(watches.reconnectSpreadMillis());
+        WatchOperations.explain(synced.view(), query).forEach((name, selection) -> {
+            WatchedService.Builder service = WatchedService.newBuilder()
+                    .setService(name)
+                    .setHeld(selection.held())
+                    .setTotal(selection.total());
+            selection
+                    .emptyReason()
+                    .ifPresent(reason -> service.setEmptyReason(DiscoveryGrpcService.emptyReason(reason)));
+            mapped.addServices(service);
+        });
+        return mapped.build();
+    }
+}

@@ -1,0 +1,143 @@
+package io.serviceregistry.node.protocol.http;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import java.net.URI;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces CORS and CSRF protection for all paths of the HTTP server.
+ *
+ * <p>Browsers send an {@code Origin} header with every write and with cross-origin reads. Other clients do not, and are unaffected.
+ *
+ * <ul>
+ *   <li><b>Writes</b> are accepted only from this node's own origin, with a host that is safe from DNS rebinding: an IP address,
+ *       {@code localhost}, or the host of a member. Writes from other origins are rejected without being parsed.
+ *   <li><b>Reads</b> of {@code /v1/} are allowed for the origins of all members, so that the web UI keeps working if its node fails. The
+ *       browser withholds the response from any other origin.
+ * </ul>
+ *
+ * <p>A read with a token needs a preflight request. No other preflight succeeds, and browser cookies and certificates are never allowed.
+ */
+public final class CrossOriginPolicy implements HttpRoutes {
+    private static final Set<HttpMethod> SAFE_METHODS =
+            Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
+
+    /**
+     * Time for which browsers may cache a CORS preflight, instead of their default of 5 s. A removed member gains nothing from it, because
+     * every response checks the origin again.
+     */
+    private static final int PREFLIGHT_SECONDS = 600;
+
+    private final ClusterTopology cluster;
+    private final NodeTlsMode mode;
+
+    /** Creates the policy. The members of {@code cluster} are read again for each request. */
+    public CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode) {
+        this.cluster = cluster;
+        this.mode = mode;
+    }
+
+    @Override
+    public void addTo(ServerBuilder server) {
+        server.decorator(this::serve);
+    }
+
+    private HttpResponse serve(HttpService path, ServiceRequestContext ctx, HttpRequest request) throws Exception {
+        String origin = request.headers().get(HttpHeaderNames.ORIGIN);
+        if (ctx.path().startsWith("/v1/")) {
+            ctx.addAdditionalResponseHeader(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN);
+            if (origin != null && isReadOrPreflight(request) && isMember(lower(origin))) {
+                ctx.setAdditionalResponseHeader(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+                if (request.method() == HttpMethod.OPTIONS) {
+                    return preflightResponse();
+                }
+            }
+        }
+        if (origin == null
+                || SAFE_METHODS.contains(request.method())
+                || allowsWrite(origin, request.headers().authority())) {
+            return path.serve(ctx, request);
+        }
+        return new ProblemDetails(
+                        HttpStatus.FORBIDDEN,
+                        "FOREIGN_ORIGIN",
+                        "origin: " + MessageEscaper.quote(origin)
+                                + " (expected: a page of this node, by its IP address, localhost, or the host of a member)",
+                        Map.of(ApiErrors.OUTCOME, ApiErrors.NOT_APPLIED))
+                .toResponse()
+                .toHttpResponse();
+    }
+
+    private static boolean isReadOrPreflight(HttpRequest request) {
+        return request.method() == HttpMethod.GET
+                || (request.method() == HttpMethod.OPTIONS
+                        && request.headers().contains(HttpHeaderNames.ACCESS_CONTROL_REQUEST_METHOD, "GET"));
+    }
+
+    private static HttpResponse preflightResponse() {
+        return HttpResponse.of(ResponseHeaders.builder(HttpStatus.NO_CONTENT)
+                .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "GET")
+                .add(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "authorization")
+                .addInt(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS)
+                .build());
+    }
+
+    /** Returns true if a page from this origin may send writes to this authority ({@code host:port}). */
+    boolean allowsWrite(String origin, @Nullable String authority) {
+        if (authority == null) {
+            return false;
+        }
+        String own = lower(authority);
+        String given = lower(origin);
+        return (given.equals("http://" + own) || given.equals("https://" + own)) && isTrustedHost(given);
+    }
+
+    private boolean isTrustedHost(String origin) {
+        try {
+            String host = URI.create(origin).getHost();
+            return host != null && (isIpAddress(host) || host.equals("localhost") || isMemberHost(host));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private boolean isMember(String origin) {
+        return members().flatMap(address -> MemberOrigins.of(address, mode)).anyMatch(origin::equals);
+    }
+
+    private boolean isMemberHost(String host) {
+        return members().anyMatch(address -> lower(address.host()).equals(host));
+    }
+
+    private Stream<HostPort> members() {
+        return cluster.members().stream().map(ClusterMember::http).flatMap(Optional::stream);
+    }
+
+    /** Returns true for an IP address as browsers format it. A host name never ends in a number, so it cannot match. */
+    private static boolean isIpAddress(String host) {
+        return host.startsWith("[") || host.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}");
+    }
+
+    private static String lower(String text) {
+        return text.toLowerCase(Locale.ROOT);
+    }
+}

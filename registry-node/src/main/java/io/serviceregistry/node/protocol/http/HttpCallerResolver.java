@@ -1,0 +1,66 @@
+package io.serviceregistry.node.protocol.http;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.auth.RequestCredentials;
+import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.net.http.HttpTlsHandler;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+
+/** Determines the address and credentials of the caller of an HTTP request. */
+public final class HttpCallerResolver {
+    /** Timeout of an API operation over HTTP. Equals that of a gRPC call without a deadline. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private static final AttributeKey<InetAddress> ADDRESS = AttributeKey.valueOf(HttpCallerResolver.class, "ADDRESS");
+
+    private HttpCallerResolver() {}
+
+    /** Returns the decorator that determines the address of each caller. */
+    static DecoratingHttpServiceFunction addressDecorator(TrustedProxies proxies) {
+        return (service, context, request) -> {
+            InetAddress peer = context.remoteAddress().getAddress();
+            context.setAttr(ADDRESS, proxies.caller(peer, request.headers().getAll(TrustedProxies.HEADER)));
+            return service.serve(context, request);
+        };
+    }
+
+    public static ApiCaller of(ServiceRequestContext request) {
+        return caller(request, RequestCredentials.of(authorization(request), session(request)));
+    }
+
+    /**
+     * Returns the caller of a Consul or Eureka request, whose token may be the password of Basic authentication.
+     *
+     * @param token a token from the protocol's own location, which takes precedence over {@code Authorization}; null or blank if absent
+     */
+    public static ApiCaller ofCompatibilityApi(ServiceRequestContext request, @Nullable String token) {
+        return caller(request, RequestCredentials.ofThirdParty(token, authorization(request), session(request)));
+    }
+
+    private static ApiCaller caller(ServiceRequestContext request, RequestCredentials credentials) {
+        InetAddress address = Objects.requireNonNullElse(
+                request.attr(ADDRESS), request.remoteAddress().getAddress());
+        return new ApiCaller(address.getHostAddress(), TIMEOUT, credentials);
+    }
+
+    private static List<String> authorization(ServiceRequestContext request) {
+        return request.request().headers().getAll(HttpHeaderNames.AUTHORIZATION);
+    }
+
+    /** Returns the TLS session from the channel, or null for plaintext. Behind {@link HttpTlsHandler}, Armeria sees only plaintext. */
+    private static @Nullable SSLSession session(ServiceRequestContext request) {
+        var channel = request.log().partial().channel();
+        SslHandler tls = channel == null ? null : channel.pipeline().get(SslHandler.class);
+        return tls == null ? null : tls.engine().getSession();
+    }
+}

@@ -1,0 +1,124 @@
+package io.serviceregistry.node.protocol.http;
+
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.util.Exceptions;
+import com.linecorp.armeria.server.HttpStatusException;
+import com.linecorp.armeria.server.RequestTimeoutException;
+import com.linecorp.armeria.server.ServerErrorHandler;
+import com.linecorp.armeria.server.ServiceConfig;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Renders unmatched requests and unexpected exceptions as {@link ProblemDetails problem details}, without exposing internals of the node. */
+final class HttpErrorHandler implements ServerErrorHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpErrorHandler.class);
+
+    /** The HTTP methods that a route may support. */
+    private static final List<HttpMethod> METHODS = List.of(
+            HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST, HttpMethod.PUT, HttpMethod.PATCH, HttpMethod.DELETE);
+
+    /**
+     * Matches a path with an unencoded instance id, such as {@code /heartbeat/us:http://10.0.0.7:8080}. It gets a 400, because a 404 would
+     * make the client register again.
+     */
+    private static final Pattern SLASH_AFTER_COLON = Pattern.compile(":[^/]*/");
+
+    @Override
+    public @Nullable HttpResponse onServiceException(ServiceRequestContext ctx, Throwable cause) {
+        if (cause instanceof HttpStatusException
+                || cause instanceof RequestTimeoutException
+                || Exceptions.isStreamCancelling(cause)
+                || Exceptions.isExpected(cause)) {
+            return null; // Handled by renderStatus, or the client has disconnected or timed out, which is not an error.
+        }
+        LOG.error("Unexpected error in {} {}", ctx.method(), ctx.path(), cause);
+        return ProblemDetails.of(
+                        HttpStatus.INTERNAL_SERVER_ERROR, "INTERNAL", "internal error; see the node's log for details")
+                .toResponse()
+                .toHttpResponse();
+    }
+
+    @Override
+    public @Nullable AggregatedHttpResponse renderStatus(
+            @Nullable ServiceRequestContext ctx,
+            ServiceConfig config,
+            @Nullable RequestHeaders headers,
+            HttpStatus status,
+            @Nullable String description,
+            @Nullable Throwable cause) {
+        // Armeria responds to a CORS preflight with 403. No route supports OPTIONS, so that becomes 405.
+        if (ctx != null && (status.equals(HttpStatus.METHOD_NOT_ALLOWED) || status.equals(HttpStatus.FORBIDDEN))) {
+            return notAllowed(ctx);
+        }
+        if (headers != null
+                && status.equals(HttpStatus.NOT_FOUND)
+                && SLASH_AFTER_COLON
+                        .matcher(RawRequestPath.unescape(headers.path()))
+                        .find()) {
+            return notEncoded(headers);
+        }
+        return ProblemDetails.of(status, reason(status), detail(status, headers))
+                .toResponse();
+    }
+
+    private static AggregatedHttpResponse notEncoded(RequestHeaders headers) {
+        return ProblemDetails.of(
+                        HttpStatus.BAD_REQUEST,
+                        reason(HttpStatus.BAD_REQUEST),
+                        headers.method() + " " + RawRequestPath.unescape(headers.path())
+                                + ": no such path; a name in a path must be percent-encoded, each / in it as %2F")
+                .toResponse();
+    }
+
+    /** Returns a 405 response. The allowed methods are found by looking up the path with each method. */
+    private static AggregatedHttpResponse notAllowed(ServiceRequestContext ctx) {
+        String allowed = METHODS.stream()
+                .filter(method -> ctx.config()
+                        .virtualHost()
+                        .findServiceConfig(ctx.routingContext().withMethod(method))
+                        .isPresent())
+                .map(Enum::name)
+                .collect(Collectors.joining(", "));
+        AggregatedHttpResponse problem = ProblemDetails.of(
+                        HttpStatus.METHOD_NOT_ALLOWED,
+                        reason(HttpStatus.METHOD_NOT_ALLOWED),
+                        ctx.method() + " " + RawRequestPath.unescape(ctx.path()) + ": the allowed methods are "
+                                + allowed)
+                .toResponse();
+        return AggregatedHttpResponse.of(
+                problem.headers().withMutations(headers -> headers.set(HttpHeaderNames.ALLOW, allowed)),
+                problem.content());
+    }
+
+    private static String reason(HttpStatus status) {
+        return status.reasonPhrase().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]+", "_");
+    }
+
+    private static String detail(HttpStatus status, @Nullable RequestHeaders headers) {
+        String request =
+                headers == null ? "the request" : headers.method() + " " + RawRequestPath.unescape(headers.path());
+        return switch (status.code()) {
+            case 400 -> request + ": malformed HTTP, or the path or query is not encoded according to RFC 3986";
+            case 404 -> request + ": no such path";
+            case 405 -> request + ": the method is not allowed for this path";
+            case 408 -> request + ": timed out reading the body";
+            case 413 -> request + ": the body is larger than this node accepts (limits.max-request-size)";
+            case 414 -> request + ": its request line is longer than 32 KiB";
+            case 415 -> request + ": the content type is not supported for this path";
+            case 431 -> request + ": its headers are larger than 16 KiB";
+            case 503 -> request + ": the node is temporarily unavailable";
+            default -> request + ": " + status.reasonPhrase();
+        };
+    }
+}

@@ -1,0 +1,43 @@
+package io.serviceregistry.node.protocol.http;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.ServerBuilder;
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/**
+ * The liveness and readiness endpoints of this node, for load balancers and orchestrators.
+ *
+ * <p>{@code /livez} returns 200 while the process runs, so that a node that is only waiting for its peers is not restarted. {@code /readyz}
+ * returns 200 if the node has caught up and has a leader, and otherwise 503 with the reason.
+ */
+public final class NodeHealthRoutes implements HttpRoutes {
+    private final Supplier<NodeStatusReport> status;
+
+    /** {@code status} must not block. */
+    public NodeHealthRoutes(Supplier<NodeStatusReport> status) {
+        this.status = status;
+    }
+
+    @Override
+    public void addTo(ServerBuilder server) {
+        server.route().get("/livez").build((ctx, request) -> HttpResponse.of("alive\n"));
+        server.route().get("/readyz").build((ctx, request) -> ready());
+    }
+
+    private HttpResponse ready() {
+        NodeStatusReport now = status.get();
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("ready", now.ready());
+        json.put("reason", now.ready() ? null : now.notReadyReason());
+        json.put("node", now.nodeId());
+        json.put("role", now.role().name().toLowerCase(Locale.ROOT));
+        return HttpResponse.of(
+                now.ready() ? HttpStatus.OK : HttpStatus.SERVICE_UNAVAILABLE, MediaType.JSON, json + "\n");
+    }
+}

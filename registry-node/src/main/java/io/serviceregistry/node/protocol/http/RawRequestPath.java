@@ -1,0 +1,69 @@
+package io.serviceregistry.node.protocol.http;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/**
+ * Escapes request paths so that a segment can be any registry name: any visible ASCII, including {@code ..} and {@code http://h/a/../b}.
+ *
+ * <p>Armeria rejects every path with a {@code ..} segment, percent-encoded or not, and treats an encoded slash as a separator in that
+ * check. It also drops the text after a semicolon. Here a segment is always a name, never a traversal step. So before Armeria parses the
+ * path, a marker is inserted between adjacent dots and each semicolon is encoded. The marker is a byte that is invalid in UTF-8; if a
+ * client sends it, it becomes the replacement character.
+ *
+ * <p>Browsers, curl and many proxies normalize {@code .} and {@code ..} segments away, browsers even {@code %2E%2E}. Names contain no
+ * spaces, so spaces around a name are ignored, and {@code ..%20} works with every client.
+ *
+ * <p>A trailing slash is ignored, except below {@code /ui/}, where relative links depend on it, and in Consul KV keys.
+ */
+public final class RawRequestPath {
+    private static final String MARK = "%FF";
+    private static final Pattern ENCODED_MARK = Pattern.compile("%[Ff][Ff]");
+    private static final String REPLACEMENT_CHARACTER = "%EF%BF%BD";
+    private static final Pattern DOT_BEFORE_DOT = Pattern.compile("(\\.|%2[Ee])(?=\\.|%2[Ee])");
+    private static final Pattern KEEPS_SLASH = Pattern.compile("/ui/|(/+_node/+[^/]+)?/+v1/+kv/");
+
+    private RawRequestPath() {}
+
+    /** Returns the path and query, escaped so that Armeria neither rejects nor alters any name in them. */
+    static String escape(String pathAndQuery) {
+        int end = pathEnd(pathAndQuery);
+        String path = stripTrailingSlash(pathAndQuery.substring(0, end));
+        return markDots(path).replace(";", "%3B") + LenientQueryString.escape(path, pathAndQuery.substring(end));
+    }
+
+    private static String markDots(String path) {
+        if (path.indexOf('%') < 0 && !path.contains("..")) {
+            return path;
+        }
+        return DOT_BEFORE_DOT
+                .matcher(ENCODED_MARK.matcher(path).replaceAll(REPLACEMENT_CHARACTER))
+                .replaceAll("$1" + MARK);
+    }
+
+    private static String stripTrailingSlash(String path) {
+        int end = path.length();
+        while (end > 1 && path.charAt(end - 1) == '/') {
+            end--;
+        }
+        return end == path.length() || KEEPS_SLASH.matcher(path).lookingAt() ? path : path.substring(0, end);
+    }
+
+    /** Returns the path of an {@linkplain #escape escaped} request target as the client sent it: percent-encoded, without the query. */
+    public static String unescape(String escaped) {
+        return escaped.substring(0, pathEnd(escaped)).replace(MARK, "");
+    }
+
+    /** Decodes a path segment to a name. Throws {@link IllegalArgumentException} if it is not encoded according to RFC 3986. */
+    public static String decodeSegment(String segment) {
+        // URLDecoder implements form encoding, in which a plus is a space.
+        return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8)
+                .strip();
+    }
+
+    private static int pathEnd(String pathAndQuery) {
+        int query = pathAndQuery.indexOf('?');
+        return query < 0 ? pathAndQuery.length() : query;
+    }
+}

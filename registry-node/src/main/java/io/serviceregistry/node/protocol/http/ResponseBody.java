@@ -1,0 +1,85 @@
+package io.serviceregistry.node.protocol.http;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpObject;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.ResponseHeaders;
+import io.serviceregistry.node.net.limits.MemoryReservation;
+import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** An immutable response body in chunks. A large body needs no large array, and is copied to a socket one chunk at a time. */
+public record ResponseBody(List<HttpData> chunks, long length) {
+    /** Writes the content of a body. */
+    public interface Writer {
+        void writeTo(Output out) throws IOException;
+    }
+
+    /** Builds a response body, and grows its memory reservation as the body grows. */
+    public static ResponseBody of(MemoryReservation reservation, Writer content) {
+        Output out = new Output(reservation);
+        try {
+            content.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        out.endChunk();
+        return new ResponseBody(List.copyOf(out.chunks), out.length);
+    }
+
+    HttpResponse toResponse(ResponseHeaders headers) {
+        return HttpResponse.of(Stream.concat(
+                        Stream.of(headers.toBuilder().contentLength(length).build()), chunks.stream())
+                .toArray(HttpObject[]::new));
+    }
+
+    /** Collects the chunks. Throws {@code ResponseMemoryException} if the body becomes too large. */
+    public static final class Output extends OutputStream {
+        private final MemoryReservation reservation;
+        private final List<HttpData> chunks = new ArrayList<>();
+        private final ByteArrayOutputStream last = new ByteArrayOutputStream();
+        private long length;
+
+        private Output(MemoryReservation reservation) {
+            this.reservation = reservation;
+        }
+
+        @Override
+        public void write(int one) {
+            write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes) {
+            write(bytes, 0, bytes.length);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int count) {
+            for (int from = offset; from < offset + count; ) {
+                int part = Math.min(offset + count - from, ResponseMemoryPool.CHUNK_BYTES - last.size());
+                last.write(bytes, from, part);
+                from += part;
+                if (last.size() == ResponseMemoryPool.CHUNK_BYTES) {
+                    endChunk();
+                }
+            }
+        }
+
+        private void endChunk() {
+            if (last.size() > 0) {
+                length += last.size();
+                chunks.add(HttpData.wrap(last.toByteArray()));
+                last.reset();
+                reservation.growTo(length);
+                reservation.pool().requireSize(length);
+            }
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The endpoints for Prometheus: the node's metrics and HTTP service discovery. Responses are rendered on one dedicated thread with a
+ * bounded queue, so that scrapers cannot delay service lookups.
+ */
+@NullMarked
+package io.serviceregistry.node.protocol.prometheus;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,78 @@
+package io.serviceregistry.node.protocol.rest;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A query parameter or header of the REST API that has no field in the protobuf schema.
+ *
+ * @param type the JSON Schema type name
+ */
+record HttpOnlyParameter(String name, boolean inQuery, String type, String description) {
+    /** Returns the HTTP-only parameters of a binding. */
+    static List<HttpOnlyParameter> of(RestBinding binding) {
+        List<HttpOnlyParameter> extras = new ArrayList<>();
+        if (LeaseStateParameter.appliesTo(binding)) {
+            extras.add(new HttpOnlyParameter(
+                    LeaseStateParameter.PARAMETER,
+                    true,
+                    "boolean",
+                    "If true, includes `renewals` and `lease_remaining_millis`, which change with each"
+                            + " renewal. The response then has no ETag."));
+        }
+        if (EntityTag.appliesTo(binding)) {
+            extras.add(new HttpOnlyParameter(
+                    "If-None-Match",
+                    false,
+                    "string",
+                    "ETags of earlier responses. If one still matches, the response is 304 without a body."));
+        }
+        if (WritePreconditions.supportsIfMatch(binding)) {
+            extras.add(new HttpOnlyParameter(
+                    "If-Match",
+                    false,
+                    "string",
+                    "The ETag of the instance as it was read. If the instance has changed since, the response"
+                            + " is 412. Equivalent to `expected_revision`."));
+        }
+        if (WritePreconditions.supportsIfNoneMatch(binding)) {
+            extras.add(new HttpOnlyParameter(
+                    "If-None-Match",
+                    false,
+                    "string",
+                    "With `*`, the response is 412 if the instance exists. Equivalent to `if_absent`."));
+        }
+        if (binding.isLongPoll()) {
+            extras.add(new HttpOnlyParameter(
+                    LongPollWatchHandler.AFTER,
+                    true,
+                    "string",
+                    "The `revision` of the previous response, to get the changes since then. If absent, a"
+                            + " full snapshot is returned immediately."));
+            extras.add(new HttpOnlyParameter(
+                    LongPollWatchHandler.CLUSTER_ID,
+                    true,
+                    "string",
+                    "The `cluster_id` of the previous response. Defaults to this node's. If it differs, a"
+                            + " full snapshot is returned."));
+            extras.add(new HttpOnlyParameter(
+                    LongPollWatchHandler.FOUNDING_ID,
+                    true,
+                    "string",
+                    "The `founding_id` of the previous response. If it differs, a full snapshot is returned."));
+            extras.add(new HttpOnlyParameter(
+                    LongPollWatchHandler.WAIT,
+                    true,
+                    "string",
+                    "How long to wait for a change, such as `30s` (the default) or `500ms`. Values up to 60s"
+                            + " are accepted, but the wait is capped at 45s."));
+        } else if (binding.method().isServerStreaming()) {
+            extras.add(new HttpOnlyParameter(
+                    "Last-Event-ID",
+                    false,
+                    "string",
+                    "The id of the last event of an earlier stream. The new stream resumes after it."));
+        }
+        return extras;
+    }
+}

@@ -1,0 +1,175 @@
+package io.serviceregistry.node.protocol.rest;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Builds the OpenAPI 3.1 document of the HTTP port. The REST API is generated from the protobuf schema, its annotations and its comments,
+ * so it cannot drift from the implementation. The other routes come from {@code openapi/routes.yaml}.
+ */
+final class OpenApiDocument {
+    private static final String INFO =
+            "The methods of the gRPC API that are available over HTTP. Any node serves any request. "
+                    + "64-bit numbers are strings. Values of enumerations may be sent without the prefix of their type.";
+
+    private final ObjectNode document = JsonNodeFactory.instance.objectNode();
+    private final ProtoComments comments = ProtoComments.load();
+    private final OpenApiSchemas schemas = new OpenApiSchemas(comments);
+
+    OpenApiDocument(List<RestBinding> bindings) {
+        document.put("openapi", "3.1.0");
+        document.putObject("info")
+                .put("title", "Service registry")
+                .put("version", "v1")
+                .put("description", INFO);
+        ObjectNode paths = document.putObject("paths");
+        bindings.forEach(binding -> path(paths, binding.path().displayName())
+                .set(binding.http().name().toLowerCase(Locale.ROOT), operation(binding)));
+        ObjectNode components = document.putObject("components");
+        schemas.all().set("Problem", problem());
+        components.set("schemas", schemas.all());
+        components
+                .putObject("securitySchemes")
+                .putObject("token")
+                .put("type", "http")
+                .put("scheme", "bearer");
+        ArrayNode security = document.putArray("security");
+        security.addObject().putArray("token");
+        security.addObject(); // the token is optional while access control is not enforced
+        addOtherRoutes(document);
+    }
+
+    private static void addOtherRoutes(ObjectNode document) {
+        try (InputStream yaml = OpenApiDocument.class.getResourceAsStream("/openapi/routes.yaml")) {
+            // Merges the paths and components of the YAML file into the document.
+            new YAMLMapper().readerForUpdating(document).readValue(yaml);
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static ObjectNode path(ObjectNode paths, String text) {
+        return paths.get(text) instanceof ObjectNode known ? known : paths.putObject(text);
+    }
+
+    private ObjectNode operation(RestBinding binding) {
+        MethodDescriptor method = binding.method();
+        ObjectNode operation = JsonNodeFactory.instance.objectNode();
+        operation.put("operationId", binding.name());
+        operation.putArray("tags").add(method.getService().getName());
+        operation.put("description", comments.of(method.getFullName()));
+        parameters(operation.putArray("parameters"), binding);
+        if (binding.body()) {
+            operation
+                    .putObject("requestBody")
+                    .put("required", true)
+                    .putObject("content")
+                    .putObject("application/json")
+                    .set("schema", schemas.reference(method.getInputType()));
+        }
+        ObjectNode responses = operation.putObject("responses");
+        describeResponse(responses.putObject("200"), binding);
+        if (EntityTag.appliesTo(binding)) {
+            responses.putObject("304").put("description", "Not modified.");
+        }
+        responses
+                .putObject("default")
+                .put("description", "An error.")
+                .putObject("content")
+                .putObject("application/problem+json")
+                .putObject("schema")
+                .put("$ref", "#/components/schemas/Problem");
+        return operation;
+    }
+
+    private void parameters(ArrayNode parameters, RestBinding binding) {
+        RestRequestReader reader = new RestRequestReader(binding);
+        for (String name : binding.path().fields()) {
+            parameter(parameters, reader, name)
+                    .put("name", PathTemplate.displayName(name))
+                    .put("in", "path")
+                    .put("required", true);
+        }
+        for (String name : reader.queryNames()) {
+            if (reader.parameters().names().contains(name)) {
+                parameter(parameters, reader, name).put("in", "query");
+            }
+        }
+        for (HttpOnlyParameter extra : HttpOnlyParameter.of(binding)) {
+            ObjectNode parameter = parameters.addObject();
+            parameter.put("name", extra.name()).put("in", extra.inQuery() ? "query" : "header");
+            parameter.put("description", extra.description());
+            parameter.putObject("schema").put("type", extra.type());
+        }
+    }
+
+    private ObjectNode parameter(ArrayNode parameters, RestRequestReader reader, String name) {
+        FieldDescriptor field = reader.parameters().field(name);
+        ObjectNode parameter = parameters.addObject();
+        parameter.put("name", name);
+        parameter.put("description", comments.of(field.getFullName()));
+        parameter.set("schema", schemas.parameter(field));
+        return parameter;
+    }
+
+    private void describeResponse(ObjectNode response, RestBinding binding) {
+        ObjectNode message = schemas.reference(binding.method().getOutputType());
+        if (binding.isLongPoll()) {
+            response.put("description", "The next update of the watch, and the position to resume from.");
+            ObjectNode poll =
+                    response.putObject("content").putObject("application/json").putObject("schema");
+            poll.put("type", "object");
+            ObjectNode properties = poll.putObject("properties");
+            properties.putObject("cluster_id").put("type", "string");
+            properties.putObject("founding_id").put("type", "string");
+            properties.putObject("revision").put("type", "string");
+            properties.putObject("responses").put("type", "array").set("items", message);
+        } else if (binding.method().isServerStreaming()) {
+            response.put(
+                    "description",
+                    "Server-sent events. The data of each is a "
+                            + binding.method().getOutputType().getName()
+                            + "; that of the final event, `error`, is a Problem.");
+            response.putObject("content")
+                    .putObject("text/event-stream")
+                    .putObject("schema")
+                    .put("type", "string");
+        } else {
+            response.put("description", "Success.");
+            response.putObject("content").putObject("application/json").set("schema", message);
+        }
+    }
+
+    private static ObjectNode problem() {
+        ObjectNode problem = JsonNodeFactory.instance.objectNode().put("type", "object");
+        problem.put("description", "An error in the format of RFC 9457.");
+        ObjectNode properties = problem.putObject("properties");
+        for (String name : List.of("type", "title", "detail")) {
+            properties.putObject(name).put("type", "string");
+        }
+        properties.putObject("status").put("type", "integer");
+        properties
+                .putObject("reason")
+                .put("type", "string")
+                .put("description", "The stable error code, as in `ErrorReason`.");
+        properties
+                .putObject("particulars")
+                .put("type", "object")
+                .putObject("additionalProperties")
+                .put("type", "string");
+        return problem;
+    }
+
+    @Override
+    public String toString() {
+        return document.toPrettyString();
+    }
+}

@@ -1,0 +1,117 @@
+package io.serviceregistry.node.protocol.rest;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Message;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Reads JSON into a protobuf message. It is stricter than Protobuf's JSON mapping: input that would be dropped silently is rejected, and
+ * every error names the field.
+ */
+final class ProtoJsonReader {
+    private ProtoJsonReader() {}
+
+    static void read(JsonNode body, Message.Builder request) {
+        fill(request, "", object("body", body));
+    }
+
+    private static JsonNode object(String path, JsonNode json) {
+        if (!json.isObject()) {
+            throw FieldValidationException.describing(path, json.toString(), "an object");
+        }
+        return json;
+    }
+
+    private static void fill(Message.Builder message, String prefix, JsonNode object) {
+        Set<FieldDescriptor> seen = new HashSet<>();
+        for (Map.Entry<String, JsonNode> entry : object.properties()) {
+            String path = prefix + entry.getKey();
+            FieldDescriptor field = field(message.getDescriptorForType(), path, entry.getKey(), entry.getValue());
+            if (!seen.add(field)) {
+                throw FieldValidationException.describing(path, "under both of its names", "once");
+            }
+            if (!entry.getValue().isNull()) {
+                OneofChecks.requireUnset(message, field, path);
+                set(message, field, path, entry.getValue());
+            }
+        }
+    }
+
+    private static FieldDescriptor field(Descriptor message, String path, String name, JsonNode value) {
+        FieldDescriptor field = message.findFieldByName(name);
+        if (field != null) {
+            return field;
+        }
+        return message.getFields().stream()
+                .filter(each -> each.getJsonName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> FieldValidationException.describing(
+                        path,
+                        value.toString(),
+                        "a field that there is: one of "
+                                + message.getFields().stream()
+                                        .map(FieldDescriptor::getName)
+                                        .toList()));
+    }
+
+    private static void set(Message.Builder message, FieldDescriptor field, String path, JsonNode json) {
+        if (field.isMapField()) {
+            fillMap(message, field, path, object(path, json));
+        } else if (field.isRepeated()) {
+            if (!json.isArray()) {
+                throw FieldValidationException.describing(path, json.toString(), "an array");
+            }
+            for (int i = 0; i < json.size(); i++) {
+                message.addRepeatedField(field, value(message, field, path + '[' + i + ']', json.get(i)));
+            }
+        } else {
+            message.setField(field, value(message, field, path, json));
+        }
+    }
+
+    private static Object value(Message.Builder parent, FieldDescriptor field, String path, JsonNode json) {
+        if (field.getJavaType() == JavaType.MESSAGE) {
+            Message.Builder inner = parent.newBuilderForField(field);
+            fill(inner, path + '.', object(path, json));
+            return inner.build();
+        }
+        boolean validType = switch (field.getJavaType()) {
+            case STRING -> json.isTextual();
+            case BOOLEAN -> json.isBoolean() || json.isTextual(); // as in protobuf-java's JsonFormat
+            default ->
+                json.isNumber() || json.isTextual(); // enums and numbers; 64-bit numbers are strings in responses
+        };
+        if (!validType) {
+            throw FieldValidationException.describing(path, json.toString(), rule(field));
+        }
+        return FieldValueParser.parse(field, path, json.asText());
+    }
+
+    private static String rule(FieldDescriptor field) {
+        return switch (field.getJavaType()) {
+            case STRING -> "a string";
+            case BOOLEAN -> "true or false";
+            case ENUM -> "one of " + FieldValueParser.shortNames(field.getEnumType());
+            default -> "a whole number";
+        };
+    }
+
+    private static void fillMap(Message.Builder message, FieldDescriptor field, String path, JsonNode object) {
+        Descriptor entryType = field.getMessageType();
+        for (Map.Entry<String, JsonNode> each : object.properties()) {
+            String entryPath = path + '[' + each.getKey() + ']';
+            Message.Builder entry = message.newBuilderForField(field);
+            FieldDescriptor key = entryType.findFieldByNumber(1);
+            FieldDescriptor value = entryType.findFieldByNumber(2);
+            entry.setField(key, FieldValueParser.parse(key, entryPath, each.getKey()));
+            entry.setField(value, value(entry, value, entryPath, each.getValue()));
+            message.addRepeatedField(field, entry.build());
+        }
+    }
+}

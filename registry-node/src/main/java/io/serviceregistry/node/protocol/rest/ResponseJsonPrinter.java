@@ -1,0 +1,77 @@
+package io.serviceregistry.node.protocol.rest;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.util.JsonFormat;
+import io.serviceregistry.node.protocol.http.ResponseBody;
+import io.serviceregistry.proto.v1.Instance;
+import java.io.BufferedWriter;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Prints protobuf responses as JSON, with the schema's field names and 64-bit numbers as strings. Fields with default values are included,
+ * so that clients need not handle their absence. Thread-safe.
+ */
+final class ResponseJsonPrinter {
+    private final JsonFormat.Printer withoutLeaseState;
+    private final JsonFormat.Printer full;
+
+    ResponseJsonPrinter(List<ServiceDescriptor> services) {
+        Set<FieldDescriptor> always = new HashSet<>();
+        Set<Descriptor> seen = new HashSet<>();
+        services.forEach(
+                service -> service.getMethods().forEach(method -> collect(method.getOutputType(), seen, always)));
+        JsonFormat.Printer plain =
+                JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+        this.full = plain.includingDefaultValueFields(always);
+        Set<FieldDescriptor> stable = new HashSet<>(always);
+        stable.remove(Instance.getDescriptor().findFieldByNumber(Instance.RENEWALS_FIELD_NUMBER));
+        this.withoutLeaseState = plain.includingDefaultValueFields(stable);
+    }
+
+    private static void collect(Descriptor message, Set<Descriptor> seen, Set<FieldDescriptor> always) {
+        if (!seen.add(message)) {
+            return;
+        }
+        for (FieldDescriptor field : message.getFields()) {
+            if (!field.hasPresence()) {
+                always.add(field);
+            }
+            if (field.getJavaType() == JavaType.MESSAGE) {
+                collect(field.getMessageType(), seen, always);
+            }
+        }
+    }
+
+    /** Returns the JSON of a response whose instances, if any, have no lease state. */
+    String withoutLeaseState(MessageOrBuilder message) {
+        return print(withoutLeaseState, message);
+    }
+
+    /** Returns a writer that prints the JSON directly into the response body, which avoids copying a large response. */
+    ResponseBody.Writer body(MessageOrBuilder message, boolean withLeaseState) {
+        return out -> {
+            try (Writer text = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
+                (withLeaseState ? full : withoutLeaseState).appendTo(message, text);
+                text.append('\n');
+            }
+        };
+    }
+
+    private static String print(JsonFormat.Printer printer, MessageOrBuilder message) {
+        try {
+            return printer.print(message);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.serviceregistry.node.protocol.rest;
+
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServerBuilder;
+import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
+import io.serviceregistry.node.protocol.http.HttpRoutes;
+import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
+import io.serviceregistry.proto.v1.Access;
+import io.serviceregistry.proto.v1.Admin;
+import io.serviceregistry.proto.v1.Discovery;
+import io.serviceregistry.proto.v1.Registration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of the REST API, derived from the HTTP annotations of the protobuf schema. */
+public final class RestRoutes implements HttpRoutes {
+    static final List<ServiceDescriptor> SERVICES = Stream.of(
+                    Registration.getDescriptor(),
+                    Discovery.getDescriptor(),
+                    Admin.getDescriptor(),
+                    Access.getDescriptor())
+            .flatMap(file -> file.getServices().stream())
+            .toList();
+
+    private final ApiMethodInvoker calls;
+    private final String clusterId;
+    private final Executor executor;
+    private final RandomGenerator random;
+    private @Nullable CompletableFuture<HttpData> openApi;
+
+    /**
+     * Creates the routes.
+     *
+     * @param executor serializes responses to JSON; must not be blocked by other work
+     * @param random adds jitter to the reconnect delays of watch clients; must be thread-safe
+     */
+    public RestRoutes(ApiMethodInvoker calls, String clusterId, Executor executor, RandomGenerator random) {
+        this.calls = calls;
+        this.clusterId = clusterId;
+        this.executor = executor;
+        this.random = random;
+    }
+
+    /** Returns all HTTP bindings of all methods of the public API. */
+    static List<RestBinding> bindings() {
+        return SERVICES.stream()
+                .flatMap(service -> RestBinding.of(service).stream())
+                .toList();
+    }
+
+    @Override
+    public void addTo(ServerBuilder server) {
+        ResponseJsonPrinter printer = new ResponseJsonPrinter(SERVICES);
+        server.route()
+                .get("/openapi.json")
+                .build((ctx, request) -> HttpResponse.of(openApi(ctx.blockingTaskExecutor())
+                        .thenApply(document -> HttpResponse.of(HttpStatus.OK, MediaType.JSON, document))));
+        for (RestBinding binding : bindings()) {
+            server.route()
+                    .methods(binding.http())
+                    .path(pattern(binding.path().routePattern()))
+                    .build(service(binding, printer));
+        }
+    }
+
+    /** Returns the OpenAPI document. It is built on the first request, off the event loop, because that takes about 100 ms. */
+    private synchronized CompletableFuture<HttpData> openApi(Executor builder) {
+        if (openApi == null) {
+            openApi = CompletableFuture.supplyAsync(
+                    () -> HttpData.ofUtf8(new OpenApiDocument(bindings()).toString()), builder);
+        }
+        return openApi;
+    }
+
+    /** Returns the handler of a binding. Its metrics use the name of the gRPC method, as they do for gRPC. */
+    private HttpService service(RestBinding binding, ResponseJsonPrinter printer) {
+        HttpService service = handler(binding, printer);
+        String name = binding.method().getName();
+        return (ctx, request) -> {
+            RequestMetricsDecorator.setOperation(ctx, name);
+            return service.serve(ctx, request);
+        };
+    }
+
+    private HttpService handler(RestBinding binding, ResponseJsonPrinter printer) {
+        if (binding.isLongPoll()) {
+            return new LongPollWatchHandler(binding, calls, printer, clusterId);
+        }
+        return binding.method().isServerStreaming()
+                ? new SseWatchHandler(binding, calls, printer, random)
+                : new UnaryRestHandler(binding, calls, printer, clusterId, executor);
+    }
+
+    /** Marks a path without variables as exact, so that Armeria does not treat a colon in it as a variable. */
+    private static String pattern(String shape) {
+        return shape.contains("{") ? shape : "exact:" + shape;
+    }
+}

@@ -1,0 +1,94 @@
+package io.serviceregistry.node.protocol.simple;
+
+import com.linecorp.armeria.common.QueryParams;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
+import io.serviceregistry.node.api.operation.DiscoveryQuery;
+import io.serviceregistry.node.api.operation.DiscoveryQuery.PageRequest;
+import io.serviceregistry.node.api.operation.DiscoveryQuery.PreferredZone;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.core.model.ServiceKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The query parameters of a lookup in the simple HTTP API: {@code order}, {@code limit}, {@code tag}, {@code meta.*} and
+ * {@code consistency}. Other parameters are ignored.
+ *
+ * @param limit the maximum number of instances, applied after ordering
+ */
+record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) {
+    /** The names of the parameters that filter instances, for error messages. */
+    static final String SELECTOR_PARAMETERS = "tag, meta.*";
+
+    private static final String META = "meta.";
+    private static final int MAX_LIMIT = 100_000;
+    private static final Map<String, Level> LEVELS = Map.of("linearizable", Level.LINEARIZABLE, "local", Level.LOCAL);
+
+    static DiscoverParameters read(String service, QueryParams parameters) {
+        DiscoveryQuery query = new DiscoveryQuery(
+                new ServiceKey("", service),
+                HealthFilter.HEALTHY,
+                selector(parameters),
+                PreferredZone.NONE,
+                PageRequest.ALL,
+                new ReadParameters(choice("consistency", parameters, Level.LINEARIZABLE, LEVELS), 0, 0));
+        return new DiscoverParameters(
+                query, choice("order", parameters, InstanceOrder.BY_ID, InstanceOrder.BY_NAME), limit(parameters));
+    }
+
+    private static <T> T choice(String name, QueryParams parameters, T defaultValue, Map<String, T> choices) {
+        String given = parameters.get(name);
+        if (given == null) {
+            return defaultValue;
+        }
+        T chosen = choices.get(given.toLowerCase(Locale.ROOT));
+        if (chosen == null) {
+            List<String> names = choices.keySet().stream().sorted().toList();
+            throw new FieldValidationException(name, given, "one of " + String.join(", ", names));
+        }
+        return chosen;
+    }
+
+    private static int limit(QueryParams parameters) {
+        String given = parameters.get("limit");
+        if (given == null) {
+            return MAX_LIMIT;
+        }
+        if (!given.matches("[0-9]{1,6}") || Integer.parseInt(given) < 1 || Integer.parseInt(given) > MAX_LIMIT) {
+            throw new FieldValidationException("limit", given, "a whole number of 1.." + MAX_LIMIT);
+        }
+        return Integer.parseInt(given);
+    }
+
+    /** Returns a selector with one term for each tag and metadata parameter. An instance must match all terms. */
+    private static String selector(QueryParams parameters) {
+        List<String> terms = new ArrayList<>();
+        parameters.forEach((name, value) -> {
+            if (name.equals("tag")) {
+                terms.add(requireWord("tag", value));
+            } else if (name.startsWith(META)) {
+                terms.add("metadata." + requireWord(META + "*", name.substring(META.length())) + '=' + quoted(value));
+            }
+        });
+        return String.join(",", terms);
+    }
+
+    /** Rejects text that would be parsed as selector syntax. */
+    private static String requireWord(String field, String text) {
+        boolean isWord = !text.isEmpty()
+                && text.chars()
+                        .allMatch(character -> character > ' ' && character < 0x7F && ",()=!\"".indexOf(character) < 0);
+        if (!isWord) {
+            throw new FieldValidationException(field, text, "visible ASCII without , ( ) = ! \"");
+        }
+        return text;
+    }
+
+    private static String quoted(String value) {
+        return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+}

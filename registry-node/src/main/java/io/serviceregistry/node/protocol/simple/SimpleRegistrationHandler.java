@@ -1,0 +1,138 @@
+package io.serviceregistry.node.protocol.simple;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.RenewByKeyOperation;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.node.protocol.http.ProblemMapper;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/**
+ * Handles register, heartbeat and deregister in the simple HTTP API. Clients use no lease ids: naming an instance is enough to renew or
+ * remove it, and the last registration wins.
+ */
+record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKeyOperation renewals) {
+    private static final long ANY_LEASE = 0;
+
+    CompletableFuture<HttpResponse> register(ApiCaller caller, LenientJsonObject body) {
+        return handle(
+                body,
+                target -> registrations
+                        .register(caller, null, RegistrationBodyMapper.draft(target, body), Condition.NONE, 0)
+                        .thenApply(registered -> registered(target)));
+    }
+
+    CompletableFuture<HttpResponse> renew(ApiCaller caller, LenientJsonObject body) {
+        return handle(
+                body,
+                target -> renewals.renew(caller, target.key())
+                        .thenApply(done ->
+                                statusResponse(target, "ok", "Heartbeat of " + service(target) + " received from")));
+    }
+
+    CompletableFuture<HttpResponse> deregister(ApiCaller caller, LenientJsonObject body) {
+        return handle(
+                body,
+                target -> registrations
+                        .deregister(caller, null, target.key(), ANY_LEASE)
+                        .thenApply(position -> deregistered(target))
+                        .exceptionally(failure -> {
+                            if (target.format() == BodyFormat.NAME_ADDRESS && isNotFound(failure)) {
+                                return deregistered(target);
+                            }
+                            throw new CompletionException(ApiErrors.cause(failure));
+                        }));
+    }
+
+    HttpResponse renewById(ApiCaller caller, String id) {
+        return byId(id, key -> renewals.renew(caller, key).thenApply(done -> statusResponse(id, "ok")));
+    }
+
+    HttpResponse deregisterById(ApiCaller caller, String id) {
+        return byId(
+                id,
+                key -> registrations
+                        .deregister(caller, null, key, ANY_LEASE)
+                        .thenApply(position -> statusResponse(id, "deregistered")));
+    }
+
+    /** Runs the call on the instance that the body identifies, and reports errors with the field names of that body. */
+    private static CompletableFuture<HttpResponse> handle(
+            LenientJsonObject body, Function<InstanceReference, CompletableFuture<HttpResponse>> call) {
+        BodyFormat format = BodyFormat.detect(body);
+        return SimpleApiResponses.catching(
+                () -> call.apply(InstanceReference.read(format, body)), failure -> errorResponse(format, failure));
+    }
+
+    private static HttpResponse errorResponse(BodyFormat format, Throwable failure) {
+        if (!(ApiErrors.cause(failure) instanceof FieldValidationException invalid)) {
+            return ProblemMapper.response(failure, CallKind.WRITE).toHttpResponse();
+        }
+        FieldValidationException named = FieldNameMapper.of(format, invalid);
+        return format == BodyFormat.NAME_ADDRESS
+                ? SimpleApiResponses.text(HttpStatus.BAD_REQUEST, "Invalid request data: " + named.getMessage())
+                : ProblemMapper.response(named, CallKind.WRITE).toHttpResponse();
+    }
+
+    /** Runs the call on the instance with this id. An id of another format gets 404 rather than 400, so that the client registers again. */
+    private static HttpResponse byId(String id, Function<InstanceKey, CompletableFuture<HttpResponse>> call) {
+        return QualifiedInstanceIds.parse(id)
+                .map(key -> SimpleApiResponses.respond(CallKind.WRITE, () -> call.apply(key)))
+                .orElseGet(() -> SimpleApiResponses.notFound("no instance has the id " + MessageEscaper.quote(id)));
+    }
+
+    private static HttpResponse registered(InstanceReference target) {
+        if (target.format() == BodyFormat.NAME_ADDRESS) {
+            return SimpleApiResponses.text(HttpStatus.OK, "Service " + service(target) + " registered.");
+        }
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        if (target.format() == BodyFormat.NAME_HOST_PORT) {
+            json.put("id", QualifiedInstanceIds.of(target.key()));
+        }
+        json.put("status", "registered");
+        json.put("message", "Service " + service(target) + " registered at " + target.address());
+        return SimpleApiResponses.ok(json);
+    }
+
+    private static HttpResponse deregistered(InstanceReference target) {
+        return target.format() == BodyFormat.NAME_ADDRESS
+                ? SimpleApiResponses.text(HttpStatus.OK, "Service " + service(target) + " deregistered.")
+                : statusResponse(target, "deregistered", "Service " + service(target) + " deregistered at");
+    }
+
+    private static HttpResponse statusResponse(InstanceReference target, String status, String message) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("status", status);
+        json.put("message", message + ' ' + target.address());
+        return SimpleApiResponses.ok(json);
+    }
+
+    private static HttpResponse statusResponse(String id, String status) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("id", id);
+        json.put("status", status);
+        return SimpleApiResponses.ok(json);
+    }
+
+    private static String service(InstanceReference target) {
+        return target.key().service().service();
+    }
+
+    private static boolean isNotFound(Throwable failure) {
+        return ApiErrors.cause(failure) instanceof CommandRejectedException rejected
+                && rejected.reason() == RejectionReason.INSTANCE_NOT_FOUND;
+    }
+}

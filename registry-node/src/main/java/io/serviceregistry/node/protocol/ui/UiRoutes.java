@@ -1,0 +1,101 @@
+package io.serviceregistry.node.protocol.ui;
+
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.ServerBuilder;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.NodeTlsMode;
+import io.serviceregistry.node.protocol.http.HttpRoutes;
+import io.serviceregistry.node.protocol.http.MemberOrigins;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Serves the web UI at {@code /ui/}. Each file has an exact route, so that no path can reach an unlisted resource. */
+public final class UiRoutes implements HttpRoutes {
+    private static final String ROOT = "/ui/";
+    private static final String INDEX = "index.html";
+
+    /** All files of the web UI. A test checks this list against the resource directory. */
+    static final List<String> FILES = List.of(
+            INDEX,
+            "style.css",
+            "icon.svg",
+            "theme.js",
+            "app.js",
+            "api.js",
+            "catalog.js",
+            "events.js",
+            "format.js",
+            "live.js",
+            "past.js",
+            "polls.js",
+            "rights.js",
+            "route.js",
+            "state.js",
+            "tags.js",
+            "token.js",
+            "verdict.js",
+            "view/access.js",
+            "view/cluster.js",
+            "view/dialog.js",
+            "view/events.js",
+            "view/instance.js",
+            "view/overrides.js",
+            "view/parts.js",
+            "view/service.js",
+            "view/services.js",
+            "view/shell.js",
+            "lib/preact/preact.module.js",
+            "lib/preact/LICENSE");
+
+    private final ClusterTopology cluster;
+    private final NodeTlsMode mode;
+
+    /** Creates the routes. The Content-Security-Policy lets the web UI connect only to the current members of {@code cluster}. */
+    public UiRoutes(ClusterTopology cluster, NodeTlsMode mode) {
+        this.cluster = cluster;
+        this.mode = mode;
+    }
+
+    @Override
+    public void addTo(ServerBuilder server) {
+        for (String path : FILES) {
+            HttpService service = UiFile.read(path).service(this::contentSecurityPolicy);
+            server.service("exact:" + ROOT + path, service);
+            if (path.equals(INDEX)) {
+                server.service("exact:" + ROOT, service);
+            }
+        }
+        server.route().get("exact:/ui").build((ctx, request) -> redirectToRoot());
+        server.route().get("exact:/").build((ctx, request) -> redirectToRoot());
+    }
+
+    private static HttpResponse redirectToRoot() {
+        return HttpResponse.of(ResponseHeaders.builder(HttpStatus.TEMPORARY_REDIRECT)
+                .set("location", ROOT)
+                .build());
+    }
+
+    private String contentSecurityPolicy() {
+        String members = cluster.members().stream()
+                .map(ClusterMember::http)
+                .flatMap(Optional::stream)
+                .filter(UiRoutes::isValidCspSource)
+                .flatMap(address -> MemberOrigins.of(address, mode))
+                .map(origin -> " " + origin)
+                .collect(Collectors.joining());
+        return "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'" + members
+                + "; img-src 'self' data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+                + "; require-trusted-types-for 'script'; trusted-types 'none'";
+    }
+
+    /** Returns true if a Content-Security-Policy can list the address. Its syntax does not allow IPv6 addresses. */
+    private static boolean isValidCspSource(HostPort address) {
+        return address.host().matches("[A-Za-z0-9.-]+");
+    }
+}

@@ -1,0 +1,72 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.raft.storage.TermAndVoteFile;
+import io.serviceregistry.node.storage.disk.DiskProgress;
+import io.serviceregistry.node.storage.disk.MonitoredDisk;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/** Reports the progress of this node's disk writes, based on the Raft log and the file of term and vote. */
+final class RatisDiskStatus implements MonitoredDisk {
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+
+    private final RatisNode node;
+    private final RaftServer.Division division;
+    private final RatisStateMachine stateMachine;
+
+    RatisDiskStatus(RatisNode node, RaftServer.Division division, RatisStateMachine stateMachine) {
+        this.node = node;
+        this.division = division;
+        this.stateMachine = stateMachine;
+    }
+
+    @Override
+    public DiskProgress progress() {
+        RaftLog log = division.getRaftLog();
+        // Read before the flush index, so that an entry appended in between does not appear to be stalled.
+        TermIndex last = log.getLastEntryTermIndex();
+        long flushed = log.getFlushIndex();
+        TermAndVoteFile votes = stateMachine.votes();
+        return new DiskProgress(
+                last == null ? flushed : last.getIndex(),
+                flushed,
+                votes == null ? 0 : votes.writesStarted(),
+                votes == null ? 0 : votes.writesCompleted());
+    }
+
+    @Override
+    public Map<String, Long> followerIndexes() {
+        return followerIndexes(division);
+    }
+
+    /**
+     * Returns the match index of each follower. Ratis lists ids and indexes separately, in appender order. Returns an empty map if the
+     * lists differ in length, as they may during a membership change.
+     */
+    static Map<String, Long> followerIndexes(RaftServer.Division division) {
+        long[] indexes = division.getInfo().getFollowerMatchIndices();
+        List<ServerRpcProto> followers =
+                division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+        if (indexes == null || indexes.length != followers.size()) {
+            return Map.of();
+        }
+        Map<String, Long> acknowledged = new HashMap<>();
+        for (int i = 0; i < indexes.length; i++) {
+            acknowledged.put(followers.get(i).getId().getId().toStringUtf8(), indexes[i]);
+        }
+        return acknowledged;
+    }
+
+    @Override
+    public CompletableFuture<Void> transferLeadership(String follower) {
+        return node.transferLeadership(Optional.of(follower), TRANSFER_TIMEOUT);
+    }
+}

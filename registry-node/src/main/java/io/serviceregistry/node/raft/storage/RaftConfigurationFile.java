@@ -1,0 +1,162 @@
+package io.serviceregistry.node.raft.storage;
+
+import io.serviceregistry.node.storage.file.ChecksummedProperties;
+import io.serviceregistry.node.storage.file.RepairRecorder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Properties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps {@code raft-meta.conf}, the only record of the membership once the log is purged, at the newest configuration.
+ *
+ * <p>In Ratis 3.3.0 two threads write that file through one temporary file, without a lock: the one that applies entries, and the one
+ * that installs a snapshot. An older configuration can replace a newer one, the two can be mixed, and a failure is only logged. Ratis
+ * also writes the file after it has installed the snapshot, so a crash in between leaves the new state with the old members.
+ *
+ * <p>Each of those writes is followed by {@link #afterWrite}, which repairs the file. A crash before the repair is covered by a second
+ * file, which {@link #beforeInstall} writes and {@link #recover} reads at the next start.
+ *
+ * <p>Ratis' file has no checksum. A copy with a checksum takes precedence at the next start. If a crash left the copy behind, the log or
+ * the second file still has the newer configuration. Thread-safe; blocks on the disk.
+ */
+public final class RaftConfigurationFile {
+    private final Path file;
+    private final Path copy;
+    private final Path received;
+    private final Path snapshots;
+    private @Nullable LogEntryProto newest;
+
+    /**
+     * @param group the directory of the Raft group, which need not exist yet
+     */
+    RaftConfigurationFile(Path group) {
+        this.file = group.resolve("current").resolve("raft-meta.conf");
+        this.copy = file.resolveSibling("raft-meta.conf.copy");
+        this.received = file.resolveSibling("raft-meta.conf.received");
+        this.snapshots = group.resolve("sm");
+    }
+
+    /**
+     * Repairs the file, and completes an install that a crash interrupted. Must be called before Ratis reads the file.
+     *
+     * @param isCopyOutdated whether an older release, which does not update the copy, ran last
+     * @throws DamagedLogException if the membership is lost
+     */
+    synchronized void recover(boolean isCopyOutdated, RepairRecorder repairs) throws IOException {
+        Optional<LogEntryProto> copied = isCopyOutdated ? Optional.empty() : readCopy();
+        if (copied.isPresent() && !copied.equals(read(file))) {
+            write(file, copied.get());
+            repairs.record(
+                    RepairRecorder.Kind.METADATA,
+                    "Restored the damaged or missing file " + file + " from " + copy.getFileName());
+        }
+        completeInstall();
+        Optional<LogEntryProto> stored = read(file);
+        if (stored.isEmpty() && (Files.exists(file) || Files.exists(copy))) {
+            throw new DamagedLogException(file + " is damaged, and has no intact second copy: the membership is lost");
+        }
+        if (stored.isPresent() && !stored.equals(copied)) {
+            if (copied.isEmpty() && !isCopyOutdated && Files.exists(copy)) {
+                repairs.record(
+                        RepairRecorder.Kind.METADATA,
+                        "Restored the damaged file " + copy + " from " + file.getFileName());
+            }
+            writeCopy(stored.get());
+        }
+        newest = stored.orElse(null);
+    }
+
+    /** Returns the number of voters in the stored configuration, or empty if there is none yet. */
+    synchronized OptionalInt voters() {
+        return newest == null
+                ? OptionalInt.empty()
+                : OptionalInt.of(newest.getConfigurationEntry().getPeersCount());
+    }
+
+    private void completeInstall() throws IOException {
+        Optional<LogEntryProto> ofSnapshot = read(received);
+        if (ofSnapshot.isPresent()) {
+            long index = ofSnapshot.get().getIndex();
+            boolean isStored =
+                    read(file).filter(stored -> stored.getIndex() >= index).isPresent();
+            if (!isStored && hasSnapshotFrom(index)) {
+                write(file, ofSnapshot.get());
+            }
+            Files.delete(received);
+        }
+    }
+
+    /** Saves the configuration of a snapshot that is about to be installed. */
+    public synchronized void beforeInstall(LogEntryProto configuration) throws IOException {
+        write(received, configuration);
+    }
+
+    /**
+     * Repairs the file after Ratis has tried to write {@code configuration}. On return, the file durably holds that configuration or a
+     * later one.
+     */
+    public synchronized void afterWrite(LogEntryProto configuration) throws IOException {
+        LogEntryProto expected =
+                newest == null || configuration.getIndex() >= newest.getIndex() ? configuration : newest;
+        boolean isNew = !expected.equals(newest);
+        newest = expected;
+        if (!read(file).filter(expected::equals).isPresent()) {
+            write(file, expected);
+        }
+        if (isNew) {
+            writeCopy(expected); // also makes the name of Ratis' file durable
+        }
+    }
+
+    private void writeCopy(LogEntryProto configuration) throws IOException {
+        Properties properties = new Properties();
+        properties.setProperty("entry", HexFormat.of().formatHex(configuration.toByteArray()));
+        ChecksummedProperties.write(properties, "A copy of raft-meta.conf. Do not edit.", copy);
+    }
+
+    private Optional<LogEntryProto> readCopy() throws IOException {
+        Optional<Properties> intact = ChecksummedProperties.read(copy);
+        return intact.isEmpty()
+                ? Optional.empty()
+                : Optional.of(LogEntryProto.parseFrom(
+                        HexFormat.of().parseHex(intact.get().getProperty("entry", ""))));
+    }
+
+    private boolean hasSnapshotFrom(long index) throws IOException {
+        return Files.isDirectory(snapshots)
+                && SnapshotDirectory.files(snapshots).stream().anyMatch(each -> SnapshotDirectory.index(each) >= index);
+    }
+
+    /** Returns the stored configuration, or empty if the file is missing or holds none. */
+    private static Optional<LogEntryProto> read(Path path) throws IOException {
+        try {
+            return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(path)))
+                    .filter(LogEntryProto::hasConfigurationEntry);
+        } catch (NoSuchFileException | InvalidProtocolBufferException e) {
+            return Optional.empty();
+        }
+    }
+
+    private void write(Path target, LogEntryProto configuration) throws IOException {
+        Path temporary = file.resolveSibling("raft-meta.conf.new"); // Ratis uses .tmp
+        Files.write(
+                temporary,
+                configuration.toByteArray(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.SYNC);
+        Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        RaftFileSync.fsyncParent(target);
+    }
+}

@@ -1,0 +1,52 @@
+package io.serviceregistry.node.raft.workaround;
+
+import java.lang.reflect.Method;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+
+/**
+ * Corrects how Ratis 3.3.0 replaces a log appender that has thrown an exception ({@code LeaderStateImpl.restart}).
+ *
+ * <p>Ratis treats a voter as a joining node for the rest of the term. The leader then ignores a higher term from that voter, stops
+ * replicating to it when a later join fails, and never signals it to start voting if it has just joined.
+ *
+ * <p>Ratis also does not replace the appender of a joining node. No follower appears to lag then, so the node becomes a voter that receives
+ * no entries.
+ */
+final class AppenderRestartFix {
+    private static final long POLL_MILLIS = 100;
+
+    private AppenderRestartFix() {}
+
+    /** Marks a voter as caught up, as Ratis does at the start of a term. Must be called for each new appender. */
+    static void keepVoter(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
+        if (leader.isFollowerBootstrapping(follower) && isVoter(server, follower)) {
+            try {
+                Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
+                catchUp.setAccessible(true);
+                catchUp.invoke(follower);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot mark a follower as caught up in this version of Ratis", e);
+            }
+        }
+    }
+
+    /** Blocks the thread of a failed appender until its follower is a voter, or the join has timed out. */
+    static void awaitJoin(LogAppender failed, JoinTimeout timeout) {
+        try {
+            while (failed.isRunning() && !isVoter(failed.getServer(), failed.getFollower())) {
+                timeout.check();
+                var unused = failed.getEventAwaitForSignal().await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static boolean isVoter(RaftServer.Division server, FollowerInfo follower) {
+        return server.getRaftConf().getPeer(follower.getId()) != null;
+    }
+}

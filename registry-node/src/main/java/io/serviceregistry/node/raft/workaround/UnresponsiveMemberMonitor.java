@@ -1,0 +1,126 @@
+package io.serviceregistry.node.raft.workaround;
+
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Closes the connections to unresponsive members, so that the next message reconnects.
+ *
+ * <p>Ratis 3.3.0 keeps a connection for as long as TCP does: its channels have neither keepalive nor a handshake timeout, and neither is
+ * configurable. A connection that the kernel accepted for a suspended process, or whose packets were dropped for a while, can stay dead for
+ * minutes after the member is back, and delays elections and replication.
+ *
+ * <p>A voter whose requests keep failing is disconnected too. The connection may lead to another node that has taken over the address, and
+ * gRPC resolves a name again only when a connection fails. Without a connection, gRPC backs off for up to two minutes.
+ *
+ * <p>An unnecessary disconnect is harmless, because Raft retransmits lost messages. Thread-safe.
+ */
+final class UnresponsiveMemberMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(UnresponsiveMemberMonitor.class);
+    private static final Duration MIN_FOLLOWER_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The times of the first and the last vote request that a member has not responded to. */
+    private record VoteRequests(long firstNanos, long lastNanos) {}
+
+    private final Clock clock;
+    private final long voterTimeoutNanos;
+    private final long followerTimeoutNanos;
+    private final Consumer<RaftPeerId> disconnect;
+    private final Map<RaftPeerId, VoteRequests> voters = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, Long> failingSinceNanos = new ConcurrentHashMap<>();
+    private final Map<RaftPeerId, Long> disconnectedAtNanos = new ConcurrentHashMap<>();
+
+    /**
+     * Creates an instance that considers all members responsive.
+     *
+     * @param requestTimeout how long a voter may be unresponsive
+     * @param electionTimeout the maximum election timeout
+     * @param disconnect closes the connections to a member without blocking
+     */
+    UnresponsiveMemberMonitor(
+            Clock clock, Duration requestTimeout, Duration electionTimeout, Consumer<RaftPeerId> disconnect) {
+        this.clock = clock;
+        this.voterTimeoutNanos = requestTimeout.toNanos();
+        // A healthy follower responds twice within the minimum election timeout.
+        Duration manyHeartbeats = electionTimeout.multipliedBy(2);
+        this.followerTimeoutNanos = manyHeartbeats.compareTo(MIN_FOLLOWER_TIMEOUT) > 0
+                ? manyHeartbeats.toNanos()
+                : MIN_FOLLOWER_TIMEOUT.toNanos();
+        this.disconnect = disconnect;
+    }
+
+    /** Records a vote request to a member. Requests of an election long ago are forgotten. */
+    void onVoteRequest(RaftPeerId voter) {
+        long now = clock.monotonicNanos();
+        voters.compute(
+                voter,
+                (id, before) -> new VoteRequests(
+                        before == null || now - before.lastNanos > voterTimeoutNanos ? now : before.firstNanos, now));
+    }
+
+    /** Records that a member has granted or denied its vote. */
+    void onVoteResponse(RaftPeerId voter) {
+        voters.remove(voter);
+        failingSinceNanos.remove(voter);
+    }
+
+    /** Records that a vote request failed, with an error from the node at the member's address or for lack of a connection. */
+    void onVoteFailure(RaftPeerId voter, Status status) {
+        voters.remove(voter);
+        long now = clock.monotonicNanos();
+        long failingNanos = now - failingSinceNanos.computeIfAbsent(voter, first -> now);
+        disconnectIfDue(
+                voter,
+                failingNanos,
+                voterTimeoutNanos,
+                () -> "vote requests fail with " + status.getCode() + ": " + status.getDescription());
+    }
+
+    /** Records that a vote request timed out or was cancelled. An election round times out long before its requests do, and retries. */
+    void onVoteTimeout(RaftPeerId voter) {
+        VoteRequests onVoteRequest = voters.get(voter);
+        if (onVoteRequest != null) {
+            checkIdleTime(voter, clock.monotonicNanos() - onVoteRequest.firstNanos, voterTimeoutNanos);
+        }
+    }
+
+    /** Disconnects the followers that have been unresponsive for too long. Called on the leader. */
+    void checkFollowers(Iterable<ServerRpcProto> followers) {
+        for (ServerRpcProto follower : followers) {
+            checkIdleTime(
+                    RaftPeerId.valueOf(follower.getId().getId()),
+                    Duration.ofMillis(follower.getLastRpcElapsedTimeMs()).toNanos(),
+                    followerTimeoutNanos);
+        }
+    }
+
+    private void checkIdleTime(RaftPeerId member, long elapsedNanos, long timeoutNanos) {
+        disconnectIfDue(
+                member,
+                elapsedNanos,
+                timeoutNanos,
+                () -> "no response for " + Duration.ofNanos(elapsedNanos).toMillis() + " ms");
+    }
+
+    private void disconnectIfDue(RaftPeerId member, long elapsedNanos, long timeoutNanos, Supplier<String> reason) {
+        long now = clock.monotonicNanos();
+        Long before = disconnectedAtNanos.get(member);
+        if (elapsedNanos >= timeoutNanos && (before == null || now - before >= timeoutNanos)) {
+            disconnectedAtNanos.put(member, now);
+            boolean respondedSince = before == null || now - before > elapsedNanos;
+            if (respondedSince) { // log only once while a member is down
+                LOG.info("Closed the Raft connections to {}: {}", member, reason.get());
+            }
+            disconnect.accept(member);
+        }
+    }
+}

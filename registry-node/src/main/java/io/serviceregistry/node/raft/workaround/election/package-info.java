@@ -1,0 +1,5 @@
+/** Workarounds for defects of Ratis 3.3.0 in leader election. The documentation of {@code node.raft} lists each defect with its test. */
+@NullMarked
+package io.serviceregistry.node.raft.workaround.election;
+
+import org.jspecify.annotations.NullMarked;

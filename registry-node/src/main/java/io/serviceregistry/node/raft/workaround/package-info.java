@@ -1,0 +1,8 @@
+/**
+ * Workarounds for defects of Ratis 3.3.0 in log replication, snapshot transfer and connection handling. The documentation of {@code
+ * node.raft} lists each defect with its test.
+ */
+@NullMarked
+package io.serviceregistry.node.raft.workaround;
+
+import org.jspecify.annotations.NullMarked;

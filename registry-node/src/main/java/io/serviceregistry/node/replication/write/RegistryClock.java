@@ -1,0 +1,47 @@
+package io.serviceregistry.node.replication.write;
+
+/**
+ * The leader's source of registry time, the replicated timestamp of each log entry. Confined to the proposer thread.
+ *
+ * <p>It follows the monotonic clock, but advances by at most two ticks per reading. The rest of a process pause is discarded for good,
+ * because no renewal could be received during the pause. It also stays at most one second ahead of the last applied entry, so it stops
+ * while nothing commits.
+ */
+final class RegistryClock {
+    static final long MAX_AHEAD_MILLIS = 1_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final long maxStepNanos;
+    private long timeMillis;
+    private long fractionNanos;
+    private long readAtNanos;
+    private long sleepNanos;
+
+    RegistryClock(long tickNanos) {
+        this.maxStepNanos = 2 * tickNanos;
+    }
+
+    /** Restarts the clock from the time of the last applied entry, at the start of a term. */
+    void start(long appliedMillis, long nowNanos) {
+        timeMillis = appliedMillis;
+        fractionNanos = 0;
+        sleepNanos = 0;
+        readAtNanos = nowNanos;
+    }
+
+    /** Lets the next reading count a planned sleep, which would otherwise be discarded as a pause. Call only while no lease exists. */
+    void expectSleep(long nanos) {
+        sleepNanos = nanos;
+    }
+
+    /** Returns the registry time in milliseconds. Must be called at least once per tick, except after {@link #expectSleep}. */
+    long read(long appliedMillis, long nowNanos) {
+        fractionNanos += Math.min(nowNanos - readAtNanos, maxStepNanos + sleepNanos);
+        sleepNanos = 0;
+        readAtNanos = nowNanos;
+        timeMillis += fractionNanos / NANOS_PER_MILLI;
+        fractionNanos %= NANOS_PER_MILLI;
+        timeMillis = Math.max(appliedMillis, Math.min(timeMillis, appliedMillis + MAX_AHEAD_MILLIS));
+        return timeMillis;
+    }
+}

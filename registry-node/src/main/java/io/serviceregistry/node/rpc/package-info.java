@@ -1,8 +1,0 @@
-/**
- * The gRPC server for clients, and the code that applies to all of its calls: caller identity, timeouts, thread selection, memory limits
- * and error mapping.
- */
-@NullMarked
-package io.serviceregistry.node.rpc;
-
-import org.jspecify.annotations.NullMarked;

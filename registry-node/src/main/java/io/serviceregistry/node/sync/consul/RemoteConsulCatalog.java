@@ -1,0 +1,127 @@
+package io.serviceregistry.node.sync.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.protocol.consul.ConsulCatalogQueries;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
+import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The catalog of a real Consul, as read by the bridge.
+ *
+ * @param originals the services registered in Consul, in the form in which they are imported
+ * @param copies the instances that this cluster exported, each with its {@linkplain ExportedConsulService#fingerprint fingerprint}
+ * @param unreadable descriptions of the entries that cannot be imported, with the reasons
+ * @param failedServices the services whose instances Consul failed to return
+ */
+record RemoteConsulCatalog(
+        List<ConsulRegistration> originals,
+        Map<ExportedConsulService.Location, String> copies,
+        List<String> unreadable,
+        Set<String> failedServices) {
+    /** Reads the whole catalog. Throws {@link IOException} if Consul is unreachable. */
+    static RemoteConsulCatalog read(ConsulAgentClient agent, String clusterId) throws IOException {
+        JsonNode names = agent.get("catalog/services").json();
+        // If the token lacks permissions, Consul returns an empty catalog and no error.
+        if (!names.has(ConsulCatalogQueries.CONSUL_SERVICE)) {
+            throw new IOException(
+                    "the catalog lacks the service consul (expected: a token that can read all services and nodes)");
+        }
+        RemoteConsulCatalog catalog =
+                new RemoteConsulCatalog(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new HashSet<>());
+        for (Map.Entry<String, JsonNode> service : names.properties()) {
+            String name = service.getKey();
+            if (name.matches("(?s)(.*/)?\\.{0,2}(/.*)?")) { // Consul would redirect the path of such a name
+                catalog.unreadable.add(MessageEscaper.quote(name) + " cannot be requested from Consul");
+            } else if (!name.equals(ConsulCatalogQueries.CONSUL_SERVICE)) {
+                catalog.addService(agent, name, clusterId);
+            }
+        }
+        return catalog;
+    }
+
+    private void addService(ConsulAgentClient agent, String name, String clusterId) throws IOException {
+        try {
+            JsonNode entries = agent.get(
+                            "health/service/" + URLEncoder.encode(name, UTF_8).replace("+", "%20"))
+                    .json();
+            if (!entries.isArray()) {
+                throw ConsulApiException.invalid("the response is not a list of instances");
+            }
+            entries.forEach(entry -> add(name, entry, clusterId));
+        } catch (ConsulApiException e) {
+            failedServices.add(name);
+            unreadable.add(name + ": " + e.getMessage());
+        }
+    }
+
+    /**
+     * Adds one entry of {@code health/service}. Copies exported by any registry cluster are never imported. Consul matches names
+     * case-insensitively but lists each spelling separately, so only exact matches are imported.
+     */
+    private void add(String name, JsonNode entry, String clusterId) {
+        String copiedBy = entry.path("Node")
+                .path("Meta")
+                .path(ExportedConsulService.BRIDGE_META_KEY)
+                .asText();
+        if (copiedBy.equals(clusterId)) {
+            copies.put(
+                    new ExportedConsulService.Location(
+                            entry.at("/Node/Node").asText(),
+                            entry.at("/Service/ID").asText()),
+                    ExportedConsulService.fingerprint(entry));
+        } else if (copiedBy.isEmpty()
+                && entry.at("/Service/Service").asText().equals(name)
+                && entry.at("/Service/Kind").asText().isEmpty()) {
+            try {
+                originals.add(original(name, new ConsulJsonObject("entry", entry)));
+            } catch (ConsulApiException e) {
+                unreadable.add(name + ": " + e.getMessage());
+            }
+        }
+    }
+
+    /**
+     * Converts a Consul entry to a registration. Consul keeps running the checks; the copy gets one check with their worst status, and
+     * without their outputs, which change constantly.
+     */
+    private static ConsulRegistration original(String name, ConsulJsonObject entry) {
+        ConsulJsonObject node = entry.object("Node");
+        ConsulRegistration service = ConsulRegistration.read(
+                new ConsulInstanceData.Node(
+                        node.text("Node"),
+                        ConsulRegistration.host("node", node.text("Address")),
+                        node.map("Meta", ConsulJsonObject::text)),
+                name,
+                entry.object("Service"));
+        CheckStatus worst = CheckStatus.PASSING;
+        String maintenanceReason = "";
+        for (ConsulJsonObject check : entry.objects("Checks")) {
+            String id = check.text("CheckID");
+            if (id.startsWith(ConsulInstance.SERVICE_MAINTENANCE) || id.equals(ConsulInstance.NODE_MAINTENANCE)) {
+                maintenanceReason = ConsulCheckDefinition.truncate(check.text("Notes", ConsulInstance.MAINTENANCE));
+            } else if (!check.text("Status").equals("passing") && worst != CheckStatus.CRITICAL) {
+                worst = check.text("Status").equals("warning") ? CheckStatus.WARNING : CheckStatus.CRITICAL;
+            }
+        }
+        ConsulInstanceData.CheckLabel label = new ConsulInstanceData.CheckLabel(
+                "service:" + service.service().id(), "Service '" + name + "' check", "", "", false);
+        return service.with(List.of(ConsulCheckDefinition.passive(label, worst, "Copied from Consul")))
+                .with(new ConsulInstanceData.Maintenance(maintenanceReason, ""));
+    }
+}

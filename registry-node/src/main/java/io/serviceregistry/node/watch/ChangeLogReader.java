@@ -1,0 +1,149 @@
+package io.serviceregistry.node.watch;
+
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.change.InstanceChange;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceView;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the change log through one watch filter, in batches. A batch consists of whole revisions, so a watcher that applies all of it has
+ * the state of its last revision.
+ *
+ * <p>A watcher that is slightly behind receives every change. One that is far behind receives coalesced changes, at most one event per
+ * instance and batch. Not thread-safe.
+ */
+final class ChangeLogReader {
+    /** Number of revisions read from the change log at a time when coalescing. */
+    private static final int BLOCK_SIZE = 256;
+
+    private final ChangeLog log;
+    private final WatchFilter filter;
+    private final WatchBatchLimits limits;
+
+    /** The watch events that lead from one revision to {@code toRevision}. Has no events if no matching instance changed. */
+    record Batch(long toRevision, boolean coalesced, Iterator<WatchEvent> events) {}
+
+    /** The net effect of several changes to one instance: its state before the first and after the last. */
+    private record NetChange(
+            @Nullable InstanceView before, @Nullable InstanceView after, long revision, ChangeReason reason) {}
+
+    ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limits) {
+        this.log = log;
+        this.filter = filter;
+        this.limits = limits;
+    }
+
+    /** Returns the batch that starts at {@code revision}, or empty if that revision is no longer retained. */
+    Optional<Batch> next(long revision) {
+        return log.last() - revision >= limits.coalesceLag() ? coalesced(revision) : uncoalesced(revision);
+    }
+
+    private Optional<Batch> uncoalesced(long revision) {
+        Optional<List<ChangeSet>> block = log.from(revision, limits.coalesceLag());
+        if (block.isEmpty()) {
+            return Optional.empty();
+        }
+        List<WatchEvent> events = new ArrayList<>();
+        long bytes = 0;
+        long to = revision - 1;
+        for (ChangeSet set : block.get()) {
+            if (isLarge(set)) {
+                return Optional.of(events.isEmpty() ? lazyBatch(set) : new Batch(to, false, events.iterator()));
+            }
+            for (InstanceChange change : set.changes()) {
+                Optional<WatchEvent> event = findEvent(set, change);
+                if (event.isPresent()) {
+                    events.add(event.get());
+                    bytes += InstanceSizeEstimator.of(event.get().instance());
+                }
+            }
+            to = set.revision();
+            if (events.size() >= limits.maxEvents() || bytes >= limits.maxBytes()) {
+                break;
+            }
+        }
+        return Optional.of(new Batch(to, false, events.iterator()));
+    }
+
+    private boolean isLarge(ChangeSet set) {
+        return set.changes().size() > limits.maxEvents();
+    }
+
+    /**
+     * Returns one large revision as its own batch, with lazily created events. A status override may change 100,000 instances, and a list
+     * of those events would take megabytes per slow watcher, whereas the change set is shared.
+     */
+    private Batch lazyBatch(ChangeSet set) {
+        return new Batch(
+                set.revision(),
+                false,
+                set.changes().stream()
+                        .flatMap(change -> findEvent(set, change).stream())
+                        .iterator());
+    }
+
+    private Optional<WatchEvent> findEvent(ChangeSet set, InstanceChange change) {
+        return filter.covers(change.key().service())
+                ? WatchEvent.of(filter, set.revision(), change.key(), change.before(), change.after(), change.reason())
+                : Optional.empty();
+    }
+
+    private Optional<Batch> coalesced(long revision) {
+        Map<InstanceKey, NetChange> nets = new LinkedHashMap<>();
+        long bytes = 0;
+        long to = revision - 1;
+        while (nets.size() < limits.maxEvents() && bytes < limits.maxBytes()) {
+            Optional<List<ChangeSet>> block = log.from(to + 1, BLOCK_SIZE);
+            if (block.isEmpty()) {
+                return Optional.empty();
+            }
+            if (block.get().isEmpty()) {
+                break;
+            }
+            for (ChangeSet set : block.get()) {
+                if (isLarge(set)) {
+                    return Optional.of(nets.isEmpty() ? lazyBatch(set) : coalescedBatch(to, nets));
+                }
+                bytes += add(set, nets);
+                to = set.revision();
+                if (nets.size() >= limits.maxEvents() || bytes >= limits.maxBytes()) {
+                    break;
+                }
+            }
+        }
+        return Optional.of(coalescedBatch(to, nets));
+    }
+
+    private Batch coalescedBatch(long to, Map<InstanceKey, NetChange> nets) {
+        List<WatchEvent> events = new ArrayList<>();
+        nets.forEach((key, net) -> WatchEvent.of(filter, net.revision(), key, net.before(), net.after(), net.reason())
+                .ifPresent(events::add));
+        return new Batch(to, true, events.iterator());
+    }
+
+    /** Merges a change set into {@code nets}, and returns the estimated bytes of the newly added instances. */
+    private long add(ChangeSet set, Map<InstanceKey, NetChange> nets) {
+        long bytes = 0;
+        for (InstanceChange change : set.changes()) {
+            if (!filter.covers(change.key().service())) {
+                continue;
+            }
+            NetChange former = nets.get(change.key());
+            InstanceView before = former == null ? change.before() : former.before();
+            if (former == null && !filter.matches(before) && !filter.matches(change.after())) {
+                continue; // a later matching change also starts from a non-matching state
+            }
+            nets.put(change.key(), new NetChange(before, change.after(), set.revision(), change.reason()));
+            bytes += former == null ? InstanceSizeEstimator.of(change.after()) : 0;
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,91 @@
+package io.serviceregistry.node.watch;
+
+import io.serviceregistry.node.core.model.ServiceKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The open subscriptions, indexed by service and namespace. Iterates in insertion order, so that simulations are reproducible from a seed.
+ * Not thread-safe.
+ */
+final class SubscriptionIndex {
+    /**
+     * Number of groups of subscriptions. One group gets a bookmark each second, so this is the bookmark interval of an idle watch in
+     * seconds.
+     */
+    static final int BOOKMARK_GROUPS = 5;
+
+    private final List<Set<WatchSubscription>> groups = new ArrayList<>();
+    private final Map<ServiceKey, Set<WatchSubscription>> byService = new HashMap<>();
+    private final Map<String, Set<WatchSubscription>> byNamespace = new HashMap<>();
+    private int group;
+    private int added;
+
+    SubscriptionIndex() {
+        for (int i = 0; i < BOOKMARK_GROUPS; i++) {
+            groups.add(new LinkedHashSet<>());
+        }
+    }
+
+    void add(WatchSubscription subscription) {
+        groups.get(added++ % BOOKMARK_GROUPS).add(subscription);
+        WatchFilter filter = subscription.filter();
+        if (filter.services().isEmpty()) {
+            byNamespace
+                    .computeIfAbsent(filter.namespace(), namespace -> new LinkedHashSet<>())
+                    .add(subscription);
+        }
+        filter.services()
+                .forEach(service -> byService
+                        .computeIfAbsent(new ServiceKey(filter.namespace(), service), key -> new LinkedHashSet<>())
+                        .add(subscription));
+    }
+
+    void remove(WatchSubscription subscription) {
+        groups.forEach(each -> each.remove(subscription));
+        WatchFilter filter = subscription.filter();
+        if (filter.services().isEmpty()) {
+            remove(byNamespace, filter.namespace(), subscription);
+        }
+        filter.services()
+                .forEach(service -> remove(byService, new ServiceKey(filter.namespace(), service), subscription));
+    }
+
+    private static <K> void remove(Map<K, Set<WatchSubscription>> index, K key, WatchSubscription subscription) {
+        Set<WatchSubscription> found = index.get(key);
+        if (found != null && found.remove(subscription) && found.isEmpty()) {
+            index.remove(key);
+        }
+    }
+
+    List<WatchSubscription> all() {
+        return groups.stream().flatMap(Set::stream).toList();
+    }
+
+    /** Returns the subscriptions to a service, including those to its whole namespace. */
+    List<WatchSubscription> of(ServiceKey service) {
+        List<WatchSubscription> found = new ArrayList<>(byService.getOrDefault(service, Set.of()));
+        found.addAll(byNamespace.getOrDefault(service.namespace(), Set.of()));
+        return found;
+    }
+
+    /** Returns the number of subscriptions that {@link #of} would return, in constant time. */
+    int countOf(ServiceKey service) {
+        return byService.getOrDefault(service, Set.of()).size()
+                + byNamespace.getOrDefault(service.namespace(), Set.of()).size();
+    }
+
+    boolean isEmpty() {
+        return byService.isEmpty() && byNamespace.isEmpty();
+    }
+
+    /** Returns the next group of subscriptions that is due for a bookmark, in round-robin order. */
+    List<WatchSubscription> nextBookmarkGroup() {
+        group = (group + 1) % BOOKMARK_GROUPS;
+        return List.copyOf(groups.get(group));
+    }
+}

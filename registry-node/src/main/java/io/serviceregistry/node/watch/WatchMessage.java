@@ -1,0 +1,41 @@
+package io.serviceregistry.node.watch;
+
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.util.List;
+
+/** A message that a watch sends to its watcher. */
+public sealed interface WatchMessage {
+    /** One chunk of a snapshot: matching instances in key order, from the state that the following {@link Synced} identifies. */
+    record Snapshot(List<InstanceView> instances) implements WatchMessage {}
+
+    /** Marks the end of a snapshot. The preceding chunks contain all matching instances. */
+    record Synced(CatalogView view) implements WatchMessage {}
+
+    /**
+     * The matching changes between two revisions.
+     *
+     * @param fromRevision a revision for which the watcher has all matching instances
+     * @param toRevision the watcher's revision after it applies the events
+     * @param coalesced true if there is one net event per instance, false if every change is listed in order
+     * @param continues true if the batch continues in the next message; the watcher must apply its messages together
+     */
+    record Changes(long fromRevision, long toRevision, boolean coalesced, boolean continues, List<WatchEvent> events)
+            implements WatchMessage {}
+
+    /** A progress notification: no matching instance has changed between the previous message and {@code revision}. */
+    record Bookmark(long revision) implements WatchMessage {}
+
+    /** Announces a snapshot that replaces the watcher's state, because that state cannot be updated incrementally. */
+    record Resync(Reason reason) implements WatchMessage {
+        /** The reason why a watcher must be resynced. */
+        public enum Reason {
+            /** The changes after the watcher's revision are no longer retained. */
+            HISTORY_GONE,
+            /** This node installed a snapshot from another node, and so lacks the intermediate changes. */
+            STATE_REPLACED,
+            /** The watcher's revision belongs to a different cluster. */
+            OTHER_CLUSTER
+        }
+    }
+}

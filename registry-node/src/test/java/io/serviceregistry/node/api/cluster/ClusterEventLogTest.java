@@ -1,0 +1,186 @@
+package io.serviceregistry.node.api.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.api.cluster.ClusterEvent.Kind;
+import io.serviceregistry.node.net.tls.NodeTlsStatus;
+import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.testkit.ManualClock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ClusterEventLogTest {
+    private final ManualClock clock = new ManualClock();
+    /** The uptime of each other node in milliseconds. A node without an entry does not respond. */
+    private final Map<String, Long> uptimes = new HashMap<>(Map.of("n2", 60_000L, "n3", 60_000L));
+
+    private final Set<String> inContact = new HashSet<>();
+    private String leader = "n2";
+    private long term = 4;
+    private List<String> held = List.of();
+    private boolean ready = true;
+
+    private final ClusterEventLog eventLog = new ClusterEventLog(
+            () -> status("n1", 1_000),
+            () -> List.of("n2", "n3"),
+            inContact::contains,
+            (nodeId, timeout) -> uptimes.containsKey(nodeId)
+                    ? CompletableFuture.completedFuture(status(nodeId, uptimes.get(nodeId)))
+                    : CompletableFuture.failedFuture(new IllegalStateException("away")),
+            clock);
+
+    @BeforeEach
+    void setUp() {
+        advanceSeconds(2);
+    }
+
+    @Test
+    void recordsItsOwnStartAndTheLeaderFirst() {
+        assertThat(eventTexts()).containsExactlyInAnyOrder("NODE_STARTED n1", "LEADER_ELECTED n2 4");
+    }
+
+    @Test
+    void toleratesMissedPollsBelowTheLimit() {
+        uptimes.remove("n3");
+        advanceSeconds(ClusterEventLog.MAX_FAILED_POLLS - 1);
+        uptimes.put("n3", 70_000L);
+        advanceSeconds(2);
+        assertThat(eventTexts()).hasSize(2);
+    }
+
+    @Test
+    void recordsLossAtTheFirstFailedPollAndThenRecovery() {
+        long since = clock.wallMillis() + 1_000;
+        uptimes.remove("n3");
+        advanceSeconds(60);
+        assertThat(eventLog.events().get(0).wallMillis()).isEqualTo(since);
+        uptimes.put("n3", 130_000L);
+        advanceSeconds(1);
+        assertThat(eventTexts()).startsWith("NODE_BACK n3", "NODE_LOST n3").hasSize(4);
+    }
+
+    @Test
+    void doesNotReportANodeThatNeverRespondedAsLost() {
+        ClusterEventLog first = new ClusterEventLog(
+                () -> status("n1", 0),
+                () -> List.of("n2"),
+                nodeId -> false,
+                (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
+                clock);
+        for (int i = 0; i < 10; i++) {
+            first.tick();
+        }
+        assertThat(first.events()).noneMatch(event -> event.nodeId().equals("n2") && event.kind() == Kind.NODE_LOST);
+    }
+
+    @Test
+    void detectsARestartBetweenTwoPolls() {
+        uptimes.put("n3", 200L);
+        advanceSeconds(1);
+        assertThat(eventTexts()).startsWith("NODE_STARTED n3").hasSize(3);
+    }
+
+    @Test
+    void pollsANodeInRaftContactLessOften() {
+        inContact.add("n3");
+        uptimes.put("n3", 200L);
+        advanceSeconds(ClusterEventLog.TICKS_IN_CONTACT - 1);
+        assertThat(eventTexts()).hasSize(2);
+        advanceSeconds(1);
+        assertThat(eventTexts()).startsWith("NODE_STARTED n3");
+    }
+
+    @Test
+    void pollsANodeAsSoonAsRaftLosesContact() {
+        inContact.add("n3");
+        advanceSeconds(2);
+        inContact.remove("n3");
+        uptimes.remove("n3");
+        advanceSeconds(ClusterEventLog.MAX_FAILED_POLLS);
+        assertThat(eventTexts()).startsWith("NODE_LOST n3");
+    }
+
+    @Test
+    void recordsLeaderLossAndElection() {
+        leader = "";
+        advanceSeconds(3);
+        leader = "n3";
+        term = 6;
+        advanceSeconds(3);
+        assertThat(eventTexts())
+                .startsWith("LEADER_ELECTED n3 6", "LEADER_LOST n2 4")
+                .hasSize(4);
+    }
+
+    @Test
+    void recordsSelfPreservationOnlyOnceTheNodeIsReady() {
+        ready = false;
+        held = List.of("default/payments");
+        advanceSeconds(1);
+        assertThat(eventTexts()).hasSize(2);
+        ready = true;
+        advanceSeconds(1);
+        assertThat(eventTexts()).startsWith("HOLD_BEGAN default/payments");
+        held = List.of();
+        advanceSeconds(1);
+        assertThat(eventTexts()).startsWith("HOLD_ENDED default/payments");
+    }
+
+    @Test
+    void evictsTheOldestEvents() {
+        for (int i = 0; i < ClusterEventLog.MAX_EVENTS + 5; i++) {
+            term++;
+            advanceSeconds(1);
+        }
+        assertThat(eventLog.events()).hasSize(ClusterEventLog.MAX_EVENTS);
+        assertThat(eventLog.events().get(0).term()).isEqualTo(term);
+    }
+
+    private void advanceSeconds(int count) {
+        for (int i = 0; i < count; i++) {
+            clock.advance(Duration.ofSeconds(1));
+            eventLog.tick();
+        }
+    }
+
+    private List<String> eventTexts() {
+        return eventLog.events().stream()
+                .map(event -> event.kind() + " " + event.nodeId() + event.heldService()
+                        + (event.term() == 0 ? "" : " " + event.term()))
+                .toList();
+    }
+
+    private NodeStatusReport status(String nodeId, long uptimeMillis) {
+        return new NodeStatusReport(
+                nodeId,
+                Role.FOLLOWER,
+                leader,
+                new StateVersion(1, 2, 3),
+                "1.2.3",
+                ready,
+                "",
+                term,
+                0,
+                0,
+                0,
+                0,
+                0,
+                held,
+                uptimeMillis,
+                0,
+                0,
+                ConsistencyCheckStatus.NONE,
+                1,
+                1,
+                NodeTlsStatus.OFF,
+                false,
+                false);
+    }
+}

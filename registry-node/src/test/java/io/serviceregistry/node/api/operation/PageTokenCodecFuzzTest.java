@@ -1,0 +1,121 @@
+package io.serviceregistry.node.api.operation;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.api.RecordingWrites;
+import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.RecentChangesQuery;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.node.testkit.ParserFuzzer;
+import io.serviceregistry.node.watch.WatchHub;
+import io.serviceregistry.node.watch.WatchLimits;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Fuzzes page tokens. Any caller can compute a valid checksum, so every token content must either yield a page or be rejected. */
+class PageTokenCodecFuzzTest {
+    private static final ApiCaller CALLER = AuthFixtures.anonymous(Duration.ofSeconds(5));
+    private static final RecentChangesQuery ALL = new RecentChangesQuery("", "", "", List.of(), 0, 0);
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final RecordingWrites log = new RecordingWrites();
+    private final WatchHub hub =
+            new WatchHub(new WatchLimits(10, 1 << 20, 1), () -> log.views().current(), Runnable::run, Runnable::run);
+    private final ConsistentViewProvider reads = new ConsistentViewProvider(
+            deadline -> CompletableFuture.completedFuture(log.views().current()),
+            log.views(),
+            OptionalLong::empty,
+            timer);
+    private final AdmissionControl admission = AuthFixtures.open(new ManualReadiness());
+
+    @BeforeEach
+    void populateRegistry() {
+        log.setListeners(changes -> hub.onChanges(List.of(changes)), hub::onRestore);
+        Stream.<Command>of(
+                        new RaiseFeatureLevel(1, FeatureLevel.NEWEST),
+                        Fixtures.register("payments/i-1"),
+                        Fixtures.register("payments/i-2"),
+                        Fixtures.override("payments/i-1", DeclaredStatus.DOWN))
+                .forEach(command -> log.submit(
+                                WritePriority.LEAVE, LoggedCommand.internal(command), Duration.ofSeconds(1))
+                        .join());
+    }
+
+    @AfterEach
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2.1", "2.2147483647", "-9223372036854775808.0"})
+    void fuzzesChangeTokens(String position) {
+        fuzz(PageTokenCodec.ofChanges("test", 0, ALL), position, this::changes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2.2147483648", "2.-2147483648", "2.-1"})
+    void rejectsAnOutOfRangeChangeIndex(String position) {
+        assertThatThrownBy(
+                        () -> changes(PageTokenCodec.ofChanges("test", 0, ALL).after(position)))
+                .isInstanceOf(InvalidPageTokenException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2", "-9223372036854775808"})
+    void fuzzesHistoryTokens(String position) {
+        ServiceKey payments = Fixtures.service("payments");
+        ServiceHistoryReader history = new ServiceHistoryReader("test", reads, admission);
+
+        fuzz(
+                PageTokenCodec.ofHistory("test", 0, payments, ""),
+                position,
+                token -> history.page(CALLER, payments, "", 1, token, ReadParameters.LINEARIZABLE)
+                        .join());
+    }
+
+    @Test
+    void fuzzesOverrideTokens() {
+        StatusOverrideLister overrides = new StatusOverrideLister("test", reads, admission);
+
+        fuzz(
+                PageTokenCodec.ofOverrides("test", ""),
+                "default\npayments\ni-0\n",
+                token -> overrides
+                        .page(CALLER, "", 1, token, ReadParameters.LINEARIZABLE)
+                        .join());
+    }
+
+    private void changes(String token) {
+        new RecentChangesReader("test", reads, admission, hub.history())
+                .page(CALLER, ALL, 1, token)
+                .join();
+    }
+
+    private void fuzz(PageTokenCodec tokens, String position, Consumer<String> page) {
+        ParserFuzzer.text(getClass(), tokens.after(position), InvalidPageTokenException.class, page::accept);
+        ParserFuzzer.text(
+                getClass(), position, InvalidPageTokenException.class, text -> page.accept(tokens.after(text)));
+    }
+}

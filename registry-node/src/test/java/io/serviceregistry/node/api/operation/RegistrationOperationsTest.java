@@ -1,0 +1,114 @@
+package io.serviceregistry.node.api.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.api.RecordingWrites;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.operation.RegistrationOperations.Registered;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.RequestIdGenerator;
+import io.serviceregistry.node.api.validation.LeaseOptions;
+import io.serviceregistry.node.api.validation.UnvalidatedInstance;
+import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RegisterInstance;
+import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.ManualReadiness;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RegistrationOperationsTest {
+    private static final ApiCaller CALLER = AuthFixtures.anonymous(Duration.ofSeconds(2));
+
+    private final RecordingWrites log = new RecordingWrites();
+    private final AdmissionControl admission = AuthFixtures.open(new ManualReadiness());
+    private final RegistrationOperations registrations = new RegistrationOperations(
+            new ApiCommandSubmitter(
+                    log, log.views(), new RequestIdGenerator("n1", new SplittableRandom(1), log.views()), admission),
+            log,
+            admission);
+
+    @Test
+    void appliesDefaultsToOmittedFields() {
+        Registered registered = register(LeaseOptions.DEFAULT);
+        InstanceSpec spec = ((RegisterInstance) log.lastCommand()).spec();
+        assertThat(spec.key()).isEqualTo(InstanceKey.of("default", "payments", "i-1"));
+        assertThat(spec.weight()).isEqualTo(100);
+        assertThat(spec.status()).isEqualTo(DeclaredStatus.UP);
+        assertThat(spec.ttlMillis()).isEqualTo(15_000);
+        assertThat(spec.removeAfterMillis()).isEqualTo(60_000);
+        assertThat(registered.ttlMillis()).isEqualTo(15_000);
+        assertThat(log.last().lane()).isEqualTo(WritePriority.REGISTRATION);
+    }
+
+    @Test
+    void rejectsAnUnpairedSurrogate() {
+        // Nodes would diverge: the receiving node would store the surrogate, and the others would read a question mark
+        // from the log.
+        UnvalidatedUpdate update = new UnvalidatedUpdate(
+                Fixtures.key("payments/i-1"), 0, 0, null, Map.of("name", "broken \uD83D"), null, null);
+        assertThatThrownBy(() -> registrations.update(CALLER, null, update))
+                .isInstanceOfSatisfying(
+                        FieldValidationException.class,
+                        invalid -> assertThat(invalid.field()).isEqualTo("metadata.entries.value"));
+        assertThat(log.submitted()).isEmpty();
+    }
+
+    @Test
+    void acceptsALeaseWithoutTtlOrRemoval() {
+        assertThat(register(new LeaseOptions(null, true, null, true)).ttlMillis())
+                .isZero();
+        InstanceSpec spec = ((RegisterInstance) log.lastCommand()).spec();
+        assertThat(spec.ttlMillis()).isEqualTo(InstanceSpec.NO_TTL);
+        assertThat(spec.removeAfterMillis()).isEqualTo(InstanceSpec.NEVER_REMOVE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "STARTING, REGISTRATION",
+        "UP, REGISTRATION",
+        "DOWN, LEAVE",
+        "OUT_OF_SERVICE, LEAVE",
+        "DRAINING, LEAVE",
+        ", REGISTRATION"
+    })
+    void prioritizesDrainingAndDeregistrationOverRegistration(@Nullable DeclaredStatus status, WritePriority lane) {
+        register(LeaseOptions.DEFAULT);
+        UnvalidatedUpdate update = new UnvalidatedUpdate(Fixtures.key("payments/i-1"), 0, 0, status, null, null, 7L);
+        registrations.update(CALLER, null, update).join();
+        assertThat(log.last().lane()).isEqualTo(lane);
+
+        registrations.deregister(CALLER, null, Fixtures.key("payments/i-1"), 0).join();
+        assertThat(log.last().lane()).isEqualTo(WritePriority.LEAVE);
+    }
+
+    @Test
+    void acceptsLeaseIdsInAnyOrder() {
+        long first = register(LeaseOptions.DEFAULT).leaseId();
+        long second = register(LeaseOptions.DEFAULT).leaseId();
+        CommandOutcome.Renewed renewed = registrations
+                .renew(CALLER, new long[] {99, second, first})
+                .join()
+                .exceptions();
+        assertThat(renewed).isEqualTo(new CommandOutcome.Renewed(List.of(), List.of(first), List.of(99L)));
+    }
+
+    private Registered register(LeaseOptions lease) {
+        UnvalidatedInstance draft = new UnvalidatedInstance(
+                InstanceKey.of("", "payments", "i-1"), List.of(), Map.of(), List.of(), "", 0, null, List.of(), lease);
+        return registrations.register(CALLER, null, draft, Condition.NONE, 0).join();
+    }
+}

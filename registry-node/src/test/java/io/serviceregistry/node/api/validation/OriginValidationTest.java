@@ -1,0 +1,31 @@
+package io.serviceregistry.node.api.validation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.testkit.Fixtures;
+import org.junit.jupiter.api.Test;
+
+/** Tests validation of an instance's protocol-specific origin data. No public request has that field, so the API tests cannot cover it. */
+class OriginValidationTest {
+    private static final String FULL = "ü".repeat(InstanceOrigin.MAX_DOCUMENT_BYTES / 2);
+
+    @Test
+    void acceptsAnUpdateOfOnlyTheOrigin() {
+        assertThat(update(new InstanceOrigin("eureka", FULL)).origin()).isEqualTo(new InstanceOrigin("eureka", FULL));
+    }
+
+    @Test
+    void rejectsAnOversizedDocumentOrAMissingProtocol() {
+        assertThatThrownBy(() -> update(new InstanceOrigin("eureka", FULL + 'a')))
+                .hasMessageContainingAll("origin.document", "65536 bytes");
+        assertThatThrownBy(() -> update(new InstanceOrigin("", "{}"))).hasMessageContaining("origin.door");
+    }
+
+    private static UpdateInstance update(InstanceOrigin origin) {
+        return InstanceValidator.update(
+                new UnvalidatedUpdate(Fixtures.key("shop/i-1"), 0, 0, null, null, null, null, origin));
+    }
+}

@@ -1,0 +1,57 @@
+package io.serviceregistry.node.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.testkit.Shared;
+import java.util.List;
+import java.util.Locale;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests every pair of writing and reading protocols: once a node has applied a write, all its protocols return the same data. */
+class ProtocolMatrixClusterTest {
+    private static List<NodeEndpoints> endpoints;
+
+    @BeforeAll
+    static void connect(@Shared SharedCluster cluster) {
+        InProcessCluster nodes = cluster.nodes();
+        ClusterHttpClient http = new ClusterHttpClient(nodes);
+        endpoints = nodes.ids().stream()
+                .map(id -> new NodeEndpoints(nodes, http, id, cluster.dnsPort(id)))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void everyProtocolReflectsEachChangeOfAnInstance(ProtocolWriter writer) throws Exception {
+        String service = "by-" + writer.name().toLowerCase(Locale.ROOT);
+        writer.register(endpoints.get(0), service);
+        assertEveryReaderFinds(1, writer, service, "registered");
+        writer.setInService(endpoints.get(1), service, false);
+        assertEveryReaderFinds(0, writer, service, "out of service");
+        writer.setInService(endpoints.get(2), service, true);
+        assertEveryReaderFinds(1, writer, service, "in service again");
+        writer.deregister(endpoints.get(1), service);
+        assertEveryReaderFinds(0, writer, service, "deregistered");
+    }
+
+    /** Asserts that every protocol of every node returns the expected instances on the first attempt, without retries. */
+    private static void assertEveryReaderFinds(int instances, ProtocolWriter writer, String service, String when)
+            throws Exception {
+        SoftAssertions table = new SoftAssertions();
+        for (NodeEndpoints target : endpoints) {
+            // Eureka, DNS and Prometheus read the node's local state, so first wait with a linearizable read until it
+            // is current.
+            target.json(NodeEndpoints.rest(service) + "/instances");
+            for (ProtocolReader reader : ProtocolReader.values()) {
+                table.assertThat(reader.find(target, service))
+                        .as("%s by %s, read by %s at %s", when, writer, reader, target.node())
+                        .hasSize(instances)
+                        .allSatisfy(found -> assertThat(writer.attributes()).containsAllEntriesOf(found));
+            }
+        }
+        table.assertAll();
+    }
+}

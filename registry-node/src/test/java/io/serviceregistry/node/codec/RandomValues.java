@@ -1,0 +1,320 @@
+package io.serviceregistry.node.codec;
+
+import io.serviceregistry.node.core.access.AccessRule;
+import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.command.AdoptSettings;
+import io.serviceregistry.node.core.command.Barrier;
+import io.serviceregistry.node.core.command.BeginTerm;
+import io.serviceregistry.node.core.command.ClearOverride;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.CompareStates;
+import io.serviceregistry.node.core.command.DeregisterInstance;
+import io.serviceregistry.node.core.command.EndDue;
+import io.serviceregistry.node.core.command.ExpireLeases;
+import io.serviceregistry.node.core.command.FoundCluster;
+import io.serviceregistry.node.core.command.LogEntry;
+import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.command.RegisterInstance;
+import io.serviceregistry.node.core.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.RemoveCritical;
+import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.command.ReportCheck;
+import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.command.RevokeGrant;
+import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.command.SetOverride;
+import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.DigestReport;
+import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.Lease;
+import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.core.model.ZoneKey;
+import io.serviceregistry.node.core.state.ClientSession;
+import io.serviceregistry.node.core.state.CompletedRequest;
+import io.serviceregistry.node.core.state.DigestComparison;
+import io.serviceregistry.node.core.state.NodeDigestStatus;
+import io.serviceregistry.node.core.state.PreservedService;
+import io.serviceregistry.node.core.state.RecentExpiry;
+import io.serviceregistry.node.core.state.ReplacedLease;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Generates arbitrary values of all types in the log and in snapshots, including nonsensical ones, because every value that the core can
+ * represent must survive encoding and decoding. The same seed gives the same values.
+ */
+final class RandomValues {
+    private static final String[] TEXTS = {
+        "", "a", "payments", "Zürich", "日本", "\uD83D\uDE80", "\uFFFF", "\u0000", "a/b c", "x".repeat(300)
+    };
+    private static final long[] NUMBERS = {
+        0, 1, 127, 128, 1_000_000, 1L << 35, Long.MAX_VALUE - 1, Long.MAX_VALUE, -1, Long.MIN_VALUE
+    };
+
+    private final SplittableRandom random;
+
+    RandomValues(long seed) {
+        random = new SplittableRandom(seed);
+    }
+
+    LogEntry entry() {
+        return new LogEntry(number(), number(), list(6, this::command), number());
+    }
+
+    LoggedCommand command() {
+        RequestId request = random.nextBoolean() ? null : new RequestId(text(), number(), number(), number());
+        return new LoggedCommand(
+                request,
+                number(),
+                bareCommand(random.nextInt(20)),
+                orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
+    }
+
+    private Command bareCommand(int kind) {
+        return switch (kind) {
+            case 0 -> register();
+            case 1 -> renew();
+            case 2 -> update();
+            case 3 -> new DeregisterInstance(key(), number());
+            case 4 -> new ExpireLeases(number(), list(9, () -> new LeaseRef(number(), number())));
+            case 5 -> new BeginTerm(number());
+            case 6 -> new AdoptSettings(settings());
+            case 7 -> new SetOverride(scope(), pick(DeclaredStatus.values()), text(), text(), number());
+            case 8 -> new ClearOverride(scope());
+            case 9 -> new ReleaseHold(service());
+            case 10 -> new EndDue(number());
+            case 11 -> new Barrier();
+            case 12 -> new CompareStates(number(), number(), list(4, this::report));
+            case 13 -> new RaiseFeatureLevel(number(), smallNumber());
+            case 14 ->
+                new SetGrant(
+                        text(),
+                        list(3, () -> new AccessRule(list(4, () -> pick(AccessVerb.values())), text(), text())),
+                        orNull(this::text),
+                        orNull(this::number),
+                        text());
+            case 15 -> new RevokeGrant(text());
+            case 16 -> new SetClosed(random.nextBoolean());
+            case 17 ->
+                new ReportCheck(key(), number(), text(), pick(CheckStatus.values()), text(), orNull(this::probe));
+            case 18 -> new RemoveCritical(number(), list(9, this::number));
+            case 19 -> new FoundCluster(number());
+            default -> throw new IllegalArgumentException("kind: " + kind);
+        };
+    }
+
+    private DigestReport report() {
+        return new DigestReport(text(), orNull(this::number));
+    }
+
+    DigestComparison comparison() {
+        return new DigestComparison(
+                number(), list(4, () -> new NodeDigestStatus(text(), orNull(this::number), number(), number())));
+    }
+
+    private RegisterInstance register() {
+        Condition condition = pick(Condition.values());
+        return new RegisterInstance(spec(), condition, condition == Condition.PREVIOUS_LEASE ? number() : 0, number());
+    }
+
+    private RenewLeases renew() {
+        return new RenewLeases(random.longs(random.nextInt(20), Long.MIN_VALUE, Long.MAX_VALUE)
+                .map(number -> random.nextBoolean() ? number : Math.floorMod(number, 1_000_000L))
+                .sorted()
+                .distinct()
+                .toArray());
+    }
+
+    private UpdateInstance update() {
+        return new UpdateInstance(
+                key(),
+                number(),
+                number(),
+                orNull(() -> pick(DeclaredStatus.values())),
+                orNull(this::metadata),
+                orNull(() -> list(3, this::check)),
+                smallNumber(),
+                orNull(this::origin));
+    }
+
+    InstanceSpec spec() {
+        return new InstanceSpec(
+                key(),
+                list(4, () -> new Endpoint(text(), text())),
+                metadata(),
+                list(4, this::text),
+                text(),
+                smallNumber(),
+                pick(DeclaredStatus.values()),
+                list(3, this::check),
+                number() & Long.MAX_VALUE,
+                random.nextBoolean() ? InstanceSpec.NEVER_REMOVE : number() & Long.MAX_VALUE,
+                origin());
+    }
+
+    InstanceKey key() {
+        return new InstanceKey(service(), text());
+    }
+
+    OverrideScope scope() {
+        return switch (random.nextInt(4)) {
+            case 0 -> OverrideScope.of(service());
+            case 1 -> OverrideScope.of(new ZoneKey(text(), text()));
+            default -> OverrideScope.of(key());
+        };
+    }
+
+    ServiceKey service() {
+        return new ServiceKey(text(), text());
+    }
+
+    Instance instance() {
+        long expiredAtMillis = random.nextBoolean() ? Instance.NOT_EXPIRED : number() & Long.MAX_VALUE;
+        return new Instance(
+                spec(),
+                number(),
+                number(),
+                number(),
+                number(),
+                number(),
+                pick(ChangeReason.values()),
+                smallNumber(),
+                expiredAtMillis);
+    }
+
+    Lease lease() {
+        return new Lease(number(), key(), number(), random.nextBoolean() ? Lease.NO_DEADLINE : number(), number());
+    }
+
+    StatusOverride override() {
+        return new StatusOverride(scope(), pick(DeclaredStatus.values()), text(), text(), number());
+    }
+
+    RecentExpiry expiry() {
+        return new RecentExpiry(number(), service(), number(), random.nextBoolean(), text());
+    }
+
+    PreservedService preservedService() {
+        return new PreservedService(service(), number(), number());
+    }
+
+    ClientSession client() {
+        return new ClientSession(text(), number(), number());
+    }
+
+    CompletedRequest request() {
+        CommandPosition position = new CommandPosition(number(), number(), smallNumber(), number());
+        CompletedRequest.Key key = new CompletedRequest.Key(text(), number());
+        return new CompletedRequest(key, number(), new CommandResult(position, outcome()));
+    }
+
+    ReplacedLease replacedLease() {
+        return new ReplacedLease(number(), key());
+    }
+
+    private HealthCheck check() {
+        return new HealthCheck(text(), pick(CheckStatus.values()), text(), orNull(this::probe), number(), number());
+    }
+
+    private ProbeSpec probe() {
+        return new ProbeSpec(
+                pick(ProbeSpec.Kind.values()),
+                text(),
+                text(),
+                text(),
+                metadata(),
+                list(3, this::smallNumber),
+                text(),
+                random.nextBoolean(),
+                number(),
+                number(),
+                smallNumber(),
+                smallNumber());
+    }
+
+    private InstanceOrigin origin() {
+        return random.nextBoolean() ? InstanceOrigin.NONE : new InstanceOrigin(text(), text());
+    }
+
+    private SortedMap<String, String> metadata() {
+        SortedMap<String, String> metadata = new TreeMap<>();
+        list(5, this::text).forEach(key -> metadata.put(key, text()));
+        return metadata;
+    }
+
+    ClusterSettings settings() {
+        return new ClusterSettings(
+                number(), number(), number(), number(), number(), smallNumber(), smallNumber(), number());
+    }
+
+    CommandOutcome outcome() {
+        return switch (random.nextInt(5)) {
+            case 0 -> new CommandOutcome.Registered(number());
+            case 1 -> new CommandOutcome.Updated(number());
+            case 2 -> CommandOutcome.DONE;
+            case 3 -> new CommandOutcome.Rejected(pick(RejectionReason.values()), number());
+            default -> new CommandOutcome.Renewed(list(5, this::number), list(5, this::number), list(5, this::number));
+        };
+    }
+
+    String text() {
+        return random.nextBoolean() ? pick(TEXTS) : Long.toString(random.nextLong() >>> random.nextInt(64), 36);
+    }
+
+    long number() {
+        return random.nextBoolean()
+                ? NUMBERS[random.nextInt(NUMBERS.length)]
+                : random.nextLong() >>> random.nextInt(64);
+    }
+
+    int featureLevel() {
+        return 1 + random.nextInt(FeatureLevel.NEWEST);
+    }
+
+    private int smallNumber() {
+        return (int) number();
+    }
+
+    private <T> @Nullable T orNull(Supplier<T> value) {
+        return random.nextBoolean() ? null : value.get();
+    }
+
+    private <T> T pick(T[] values) {
+        return values[random.nextInt(values.length)];
+    }
+
+    <T> List<T> list(int maxSize, Supplier<T> value) {
+        List<T> list = new ArrayList<>();
+        for (int size = random.nextInt(maxSize + 1); list.size() < size; ) {
+            list.add(value.get());
+        }
+        return list;
+    }
+}

@@ -1,0 +1,37 @@
+package io.serviceregistry.node.config.section;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.config.value.ConfigException;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BackupConfigTest {
+    private static final String NODE = """
+            cluster: {id: test, members: [{id: n1, grpc: "h:1", peer: "h:2", raft: "h:3"}]}
+            node: {id: n1, data-dir: /data/n1}
+            """;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dir: /data/n1/backups", "dir: /data/x/../n1", "dir: off", "keep: 0", "interval: 0s"})
+    void anInvalidSettingIsRejected(String setting) {
+        assertThatThrownBy(() -> parse(setting))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageStartingWith("backup." + setting.split(":", 2)[0]);
+    }
+
+    @Test
+    void aScheduleWithoutADirectoryIsReported() {
+        assertThat(parse("interval: 5m").warnings()).singleElement().asString().contains("no backups are scheduled");
+        assertThat(parse("dir: /data/n1-backups, interval: 5m").warnings()).isEmpty();
+    }
+
+    private static NodeConfig parse(String settings) {
+        return NodeConfigLoader.parse(NODE + "backup: {" + settings + "}", Map.of());
+    }
+}

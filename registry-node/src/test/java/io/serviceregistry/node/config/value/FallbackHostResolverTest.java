@@ -1,0 +1,42 @@
+package io.serviceregistry.node.config.value;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class FallbackHostResolverTest {
+    private final Map<String, InetAddress> names = new HashMap<>();
+    private final FallbackHostResolver hosts = new FallbackHostResolver(this::lookUp);
+
+    @Test
+    void returnsTheLastResultWhileLookupsFail() throws UnknownHostException {
+        names.put("n1", address(1));
+        assertThat(hosts.addresses("n1")).containsExactly(address(1));
+        names.clear();
+        assertThat(hosts.addresses("n1")).containsExactly(address(1));
+        names.put("n1", address(2));
+        assertThat(hosts.addresses("n1")).containsExactly(address(2));
+    }
+
+    @Test
+    void failsForAHostThatWasNeverResolved() {
+        assertThat(hosts.lastResolved("n1")).isNull();
+        assertThatExceptionOfType(UnknownHostException.class).isThrownBy(() -> hosts.addresses("n1"));
+    }
+
+    private InetAddress[] lookUp(String host) throws UnknownHostException {
+        if (!names.containsKey(host)) {
+            throw new UnknownHostException(host);
+        }
+        return new InetAddress[] {names.get(host)};
+    }
+
+    private static InetAddress address(int last) throws UnknownHostException {
+        return InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) last});
+    }
+}

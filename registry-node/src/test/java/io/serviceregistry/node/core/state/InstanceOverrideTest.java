@@ -1,0 +1,178 @@
+package io.serviceregistry.node.core.state;
+
+import static io.serviceregistry.node.testkit.Fixtures.TTL_MILLIS;
+import static io.serviceregistry.node.testkit.Fixtures.deregister;
+import static io.serviceregistry.node.testkit.Fixtures.key;
+import static io.serviceregistry.node.testkit.Fixtures.override;
+import static io.serviceregistry.node.testkit.Fixtures.updateStatus;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.change.InstanceChange;
+import io.serviceregistry.node.core.command.ClearOverride;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.EndDue;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.testkit.StateMachineDriver;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+/** Tests status overrides on single instances. */
+class InstanceOverrideTest {
+    private static final String INSTANCE = "payments/i-3";
+
+    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final LeaseRef lease = registry.register(INSTANCE);
+
+    @Test
+    void makesTheStatusWorse() {
+        registry.apply(override(INSTANCE, DeclaredStatus.OUT_OF_SERVICE));
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+        assertThat(registry.instance(INSTANCE).instance().reason()).isEqualTo(ChangeReason.OVERRIDDEN);
+        assertThat(registry.healthy("payments")).isEmpty();
+    }
+
+    @Test
+    void neverImprovesTheStatus() {
+        registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredStatus.DOWN));
+        registry.apply(override(INSTANCE, DeclaredStatus.UP));
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
+        registry.apply(override(INSTANCE, DeclaredStatus.DRAINING));
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
+    }
+
+    @Test
+    void neverHidesLeaseExpiry() {
+        registry.apply(override(INSTANCE, DeclaredStatus.DRAINING));
+        registry.advance(TTL_MILLIS);
+        registry.expireAll();
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.LAPSED);
+    }
+
+    @Test
+    void survivesUpdatesExpiryAndReregistration() {
+        registry.apply(override(INSTANCE, DeclaredStatus.OUT_OF_SERVICE));
+        registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredStatus.UP));
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+        registry.advance(TTL_MILLIS);
+        registry.expireAll();
+        registry.renew(lease);
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+        registry.register(INSTANCE);
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+    }
+
+    @Test
+    void survivesDeregistrationAndAppliesToTheNextRegistration() {
+        registry.apply(override(INSTANCE, DeclaredStatus.OUT_OF_SERVICE));
+        registry.apply(deregister(INSTANCE, lease.id()));
+        registry.restart();
+        registry.register(INSTANCE);
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
+    }
+
+    @Test
+    void canBeSetBeforeTheInstanceRegisters() {
+        registry.apply(override("orders/i-1", DeclaredStatus.DOWN));
+        assertThat(registry.lastChanges()).isEmpty();
+        registry.register("orders/i-1");
+        assertThat(registry.status("orders/i-1")).isEqualTo(EffectiveStatus.DOWN);
+    }
+
+    @Test
+    void isIdempotent() {
+        registry.apply(override(INSTANCE, DeclaredStatus.DOWN));
+        long digest = registry.digest();
+        assertThat(registry.apply(override(INSTANCE, DeclaredStatus.DOWN))).isEqualTo(CommandOutcome.DONE);
+        assertThat(registry.lastChanges()).isEmpty();
+        assertThat(registry.digest()).isEqualTo(digest);
+    }
+
+    @Test
+    void isReplacedByTheNextOne() {
+        registry.apply(override(INSTANCE, DeclaredStatus.DOWN));
+        registry.apply(override(INSTANCE, DeclaredStatus.DRAINING));
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DRAINING);
+    }
+
+    @Test
+    void canBeCleared() {
+        registry.apply(override(INSTANCE, DeclaredStatus.DOWN));
+        assertThat(registry.apply(new ClearOverride(OverrideScope.of(key(INSTANCE)))))
+                .isEqualTo(CommandOutcome.DONE);
+        assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
+        assertThat(registry.lastChanges()).extracting(InstanceChange::reason).containsExactly(ChangeReason.OVERRIDDEN);
+        assertThat(registry.apply(new ClearOverride(OverrideScope.of(key(INSTANCE)))))
+                .isEqualTo(CommandOutcome.rejected(RejectionReason.OVERRIDE_NOT_FOUND));
+    }
+
+    @Test
+    void isRejectedAtTheLimit() {
+        StateMachineDriver small =
+                StateMachineDriver.started(new ClusterSettings(0, 600_000, 100, 10, 2, 50, 5, 600_000));
+        small.apply(override("a/1", DeclaredStatus.DOWN));
+        small.apply(override("a/2", DeclaredStatus.DOWN));
+        assertThat(small.apply(override("a/3", DeclaredStatus.DOWN)))
+                .isEqualTo(new CommandOutcome.Rejected(RejectionReason.REGISTRY_FULL, 2));
+        assertThat(small.apply(override("a/2", DeclaredStatus.DRAINING))).isEqualTo(CommandOutcome.DONE);
+    }
+
+    @Nested
+    class ThatExpires {
+        @Test
+        void isRemovedByTheLeaderWhenItExpires() {
+            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.advance(2_999);
+            registry.endDue();
+            assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
+            registry.advance(1);
+            assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN); // expiry requires a command
+            registry.endDue();
+            assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
+            assertThat(registry.lastChanges())
+                    .extracting(InstanceChange::reason)
+                    .containsExactly(ChangeReason.OVERRIDDEN);
+        }
+
+        @Test
+        void isNotRemovedByALeaderOfAnotherTerm() {
+            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.advance(3_000);
+            registry.apply(new EndDue(registry.term() - 1));
+            assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
+        }
+
+        @Test
+        void isExtendedWhenSetAgain() {
+            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.advance(2_000);
+            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.advance(2_000);
+            registry.endDue();
+            assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
+        }
+
+        @Test
+        void expiresEvenIfItsInstanceWasRemoved() {
+            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.apply(deregister(INSTANCE, lease.id()));
+            registry.advance(3_000);
+            registry.endDue();
+            assertThat(registry.image().overrides()).isEmpty();
+            assertThat(registry.lastChanges()).isEmpty();
+        }
+
+        @Test
+        void doesNotAffectOverridesWithoutExpiry() {
+            registry.apply(override(INSTANCE, DeclaredStatus.DOWN));
+            registry.advance(700_000);
+            registry.endDue();
+            assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
+        }
+    }
+}

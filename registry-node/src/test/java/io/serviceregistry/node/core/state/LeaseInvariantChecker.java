@@ -1,0 +1,138 @@
+package io.serviceregistry.node.core.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.change.InstanceChange;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RegisterInstance;
+import io.serviceregistry.node.core.command.RemoveCritical;
+import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the lease guarantees using only commands and their changes. It independently tracks when each lease was renewed, and the latest
+ * lease of each instance.
+ */
+final class LeaseInvariantChecker {
+    private final SortedMap<Long, Long> renewedAt = new TreeMap<>();
+    private final SortedMap<InstanceKey, Long> newest = new TreeMap<>();
+
+    /** Checks one command, given its result and the state after it. */
+    void observe(Command command, ApplyResult applied, StateImage after) {
+        if (command instanceof RenewLeases renewal
+                && applied.result().outcome() instanceof CommandOutcome.Renewed outcome) {
+            for (int i = 0; i < renewal.size(); i++) {
+                observe(renewal.leaseId(i), outcome, after.timeMillis());
+            }
+        }
+        ChangeSet changes = applied.changes();
+        if (changes != null) {
+            changes.changes().forEach(change -> observe(change, command, after));
+        }
+    }
+
+    private void observe(long leaseId, CommandOutcome.Renewed outcome, long nowMillis) {
+        if (outcome.replaced().contains(leaseId)) {
+            assertThat(renewedAt.containsKey(leaseId))
+                    .as("%s was granted", leaseId)
+                    .isTrue();
+            assertThat(newest.containsValue(leaseId))
+                    .as("%s is replaced", leaseId)
+                    .isFalse();
+        } else if (!outcome.unknown().contains(leaseId)) {
+            assertThat(newest.containsValue(leaseId))
+                    .as("%s is the newest", leaseId)
+                    .isTrue();
+            renewedAt.put(leaseId, nowMillis);
+        }
+    }
+
+    private void observe(InstanceChange change, Command command, StateImage after) {
+        InstanceView current = change.after();
+        InstanceView before = change.before();
+        if (command instanceof RegisterInstance register
+                && register.spec().key().equals(change.key())
+                && current != null) {
+            long leaseId = current.instance().leaseId();
+            assertThat(renewedAt.containsKey(leaseId))
+                    .as("%s was granted before", leaseId)
+                    .isFalse();
+            assertThat(leaseId).isGreaterThan(newest.getOrDefault(change.key(), 0L));
+            newest.put(change.key(), leaseId);
+            renewedAt.put(leaseId, after.timeMillis());
+        } else if (current != null) {
+            assertThat(current.instance().leaseId())
+                    .as("lease of %s", change.key())
+                    .isEqualTo(newest.get(change.key()));
+        }
+        switch (change.reason()) {
+            case LAPSED -> checkExpiry(before, after);
+            case EXPIRED -> {
+                if (command instanceof RemoveCritical) {
+                    checkCritical(before, after);
+                } else {
+                    checkRemoval(before, after);
+                }
+            }
+            default -> {}
+        }
+    }
+
+    /** Asserts that a lease did not expire before max(deadline, min(graceUntil, deadline + TTL)). */
+    private void checkExpiry(@Nullable InstanceView before, StateImage after) {
+        Instance instance = Objects.requireNonNull(before).instance();
+        long ttl = instance.spec().ttlMillis();
+        long deadline = renewedAt.getOrDefault(instance.leaseId(), Long.MAX_VALUE - ttl) + ttl;
+        assertThat(ttl).isNotEqualTo(InstanceSpec.NO_TTL);
+        assertThat(after.timeMillis()).as("lapse of %s", instance.key()).isGreaterThanOrEqualTo(deadline);
+        if (after.timeMillis() < after.scalars().graceUntilMillis()) {
+            assertThat(after.timeMillis())
+                    .as("lapse of %s in grace", instance.key())
+                    .isGreaterThanOrEqualTo(deadline + ttl);
+        }
+        assertThat(after.scalars().startedTerm()).isEqualTo(after.scalars().term());
+    }
+
+    /** Asserts that an instance was not removed before its removal delay ended, or during self-preservation. */
+    private void checkRemoval(@Nullable InstanceView before, StateImage after) {
+        Instance instance = Objects.requireNonNull(before).instance();
+        assertThat(instance.spec().removeAfterMillis()).isNotEqualTo(InstanceSpec.NEVER_REMOVE);
+        assertThat(after.preserved()).doesNotContainKey(instance.key().service());
+        if (instance.expired()) {
+            assertThat(after.timeMillis() - instance.expiredAtMillis())
+                    .isGreaterThanOrEqualTo(instance.spec().removeAfterMillis());
+        } else {
+            assertThat(instance.spec().removeAfterMillis()).isZero();
+            checkExpiry(before, after);
+        }
+    }
+
+    /**
+     * Asserts that a critical health check did not remove an instance before its removal delay ended, within a new leader's grace period,
+     * or during self-preservation.
+     */
+    private static void checkCritical(@Nullable InstanceView before, StateImage after) {
+        Instance instance = Objects.requireNonNull(before).instance();
+        assertThat(after.preserved()).doesNotContainKey(instance.key().service());
+        assertThat(after.scalars().startedTerm()).isEqualTo(after.scalars().term());
+        assertThat(after.timeMillis()).isGreaterThan(after.scalars().graceUntilMillis());
+        assertThat(instance.spec().checks()).anySatisfy(check -> {
+            assertThat(check.status()).isEqualTo(CheckStatus.CRITICAL);
+            assertThat(check.removeAfterMillis())
+                    .isPositive()
+                    .isLessThanOrEqualTo(after.timeMillis() - check.sinceMillis())
+                    .isLessThanOrEqualTo(after.timeMillis() - instance.registeredAtMillis());
+        });
+    }
+}

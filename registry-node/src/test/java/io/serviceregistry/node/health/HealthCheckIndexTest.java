@@ -1,0 +1,72 @@
+package io.serviceregistry.node.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.StateMachineDriver;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class HealthCheckIndexTest {
+    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final HealthCheckCounters counts = new HealthCheckCounters();
+    private final HealthCheckIndex index = new HealthCheckIndex(counts);
+
+    @Test
+    void ignoresInstancesWithoutChecks() {
+        registry.register("web/w1");
+        assertThat(markChanges()).isFalse();
+    }
+
+    @Test
+    void aCheckKeepsRunningIfItsStatusChanges() {
+        registerProbed("web/w1");
+        markChanges();
+        HealthCheckDefinition check = refreshIndex().get(0);
+        registry.apply(check.report(ProbeResult.passing("connected")));
+        markChanges();
+        assertThat(refreshIndex()).isEmpty();
+        assertThat(counts.checks(CheckStatus.PASSING)).hasValue(1);
+        assertThat(counts.checks(CheckStatus.CRITICAL)).hasValue(0);
+        assertThat(index.find(check.key(), check.fingerprint())).contains(check);
+        assertThat(index.find(check.key(), check.fingerprint() + 1)).isEmpty();
+    }
+
+    @Test
+    void aFullRescanFindsAddedAndRemovedChecks() {
+        registerProbed("web/w1");
+        markChanges();
+        refreshIndex();
+        registry.apply(Fixtures.deregister("web/w1", 0));
+        registerProbed("web/w2");
+        index.markAllDirty();
+        assertThat(refreshIndex()).hasSize(2);
+        assertThat(index.probed()).extracting(HealthCheckDefinition::key).containsExactly(Fixtures.key("web/w2"));
+    }
+
+    private void registerProbed(String path) {
+        registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.PROBES));
+        registry.register(path);
+        registry.apply(Fixtures.updateChecks(
+                path, new HealthCheck("port", CheckStatus.CRITICAL, "", HealthCheckFixtures.PROBE, 0, 0)));
+    }
+
+    private boolean markChanges() {
+        return index.markDirty(
+                List.of(new ChangeSet(registry.revision(), registry.timeMillis(), registry.lastChanges())));
+    }
+
+    private List<HealthCheckDefinition> refreshIndex() {
+        List<HealthCheckDefinition> reported = new ArrayList<>();
+        index.refresh(() -> new CatalogView(registry.image()), reported::add);
+        return reported;
+    }
+}

@@ -1,0 +1,179 @@
+package io.serviceregistry.node.lease;
+
+import static io.serviceregistry.node.core.model.CheckStatus.CRITICAL;
+import static io.serviceregistry.node.core.model.CheckStatus.PASSING;
+import static io.serviceregistry.node.testkit.Fixtures.report;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.command.BeginTerm;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.command.ReleaseHold;
+import io.serviceregistry.node.core.command.RemoveCritical;
+import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.model.HistoryRecord;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.StateMachineDriver;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class CriticalInstanceRemoverTest {
+    private static final long AFTER_MILLIS = 10_000;
+    private static final long GRACE_MILLIS = 5_000;
+    private static final long TO_PASS_MILLIS = 2_500;
+    private static final long MAX_HOLD_MILLIS = 20_000;
+    private static final long TICK_MILLIS = 500;
+    private static final String I0 = "shop/a-0";
+
+    private final StateMachineDriver registry = StateMachineDriver.started(
+            new ClusterSettings(GRACE_MILLIS, 600_000, 1_000, 1_000, 1_000, 50, 3, MAX_HOLD_MILLIS));
+    private final CriticalInstanceRemover remover = new CriticalInstanceRemover();
+    private int viewReads;
+
+    @BeforeEach
+    void lead() {
+        apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.PROBES));
+        beginTerm();
+    }
+
+    @Test
+    void removesACriticalInstanceOnTimeAndRecordsTheReason() {
+        register("a", 1, PASSING, AFTER_MILLIS);
+        run(2 * AFTER_MILLIS);
+        apply(report(I0, "ready", CRITICAL, ""));
+        assertRemovedAfter(AFTER_MILLIS);
+        assertThat(registry.image().history().lastEntry().getValue())
+                .returns(ChangeReason.EXPIRED, HistoryRecord::reason)
+                .returns("check ready was CRITICAL", HistoryRecord::detail);
+    }
+
+    @Test
+    void readsNoInstanceUntilARemovalIsDue() {
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+        register("b", 1, PASSING, AFTER_MILLIS);
+        register("c", 1, CRITICAL, HealthCheck.NEVER_REMOVE);
+        run(TICK_MILLIS);
+        viewReads = 0;
+        run(AFTER_MILLIS - 2 * TICK_MILLIS);
+        assertThat(viewReads).isZero();
+        run(AFTER_MILLIS);
+        assertThat(registry.image().instances()).isEqualTo(2);
+    }
+
+    @Test
+    void retainsAnInstanceThatPassesBeforeTheRemovalIsApplied() {
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+        registry.advance(AFTER_MILLIS);
+        Command decided = due().get(0);
+        apply(report(I0, "ready", PASSING, ""));
+        apply(decided);
+        assertThat(registry.find(I0)).isNotNull();
+    }
+
+    @Test
+    void proposesALostRemovalAgain() {
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+        registry.advance(AFTER_MILLIS);
+        assertThat(due()).hasSize(1);
+        assertRemovedAfter(LeaseExpirer.RETRY_MILLIS);
+    }
+
+    @Test
+    void reregistrationRestartsTheRemovalDelay() {
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+        run(AFTER_MILLIS - TICK_MILLIS);
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+        assertRemovedAfter(AFTER_MILLIS);
+    }
+
+    @Test
+    void removesNoInstanceBeforeItsProbeCouldPass() {
+        register("a", 1, CRITICAL, 1);
+        assertRemovedAfter(TO_PASS_MILLIS);
+    }
+
+    @Test
+    void aNewLeaderWaitsUntilTheProbeCouldPass() {
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+        registry.advance(AFTER_MILLIS);
+        Command staleRemoval = due().get(0);
+        registry.electLeaderOnly();
+        beginTerm();
+        apply(staleRemoval);
+        due().forEach(this::apply);
+        apply(new BeginTerm(registry.term()));
+        assertRemovedAfter(GRACE_MILLIS + TO_PASS_MILLIS);
+    }
+
+    @Test
+    void defersRemovalInAMostlyCriticalZoneEvenWhileItRecovers() {
+        register("a", 3, CRITICAL, AFTER_MILLIS);
+        register("b", 4, PASSING, AFTER_MILLIS);
+        apply(report("shop/b-0", "ready", CRITICAL, ""));
+        register("c", 2, PASSING, AFTER_MILLIS);
+        run(AFTER_MILLIS);
+        assertThat(registry.find("shop/b-0")).isNull();
+        apply(report("shop/a-1", "ready", PASSING, ""));
+        apply(report(I0, "ready", CRITICAL, "another output"));
+        assertRemovedAfter(MAX_HOLD_MILLIS);
+    }
+
+    @Test
+    void removesNoInstanceDuringSelfPreservation() {
+        register("a", 1, CRITICAL, AFTER_MILLIS);
+        registry.registerMany("shop", 5, 1_000, 60_000);
+        registry.advance(1_000);
+        registry.expireAll();
+        run(AFTER_MILLIS - 1_000);
+        apply(new RemoveCritical(
+                registry.term(), List.of(registry.instance(I0).instance().leaseId())));
+        apply(new ReleaseHold(Fixtures.service("shop")));
+        assertRemovedAfter(LeaseExpirer.PRESERVED_POLL_MILLIS);
+    }
+
+    private void assertRemovedAfter(long millis) {
+        run(millis - TICK_MILLIS);
+        assertThat(registry.find(I0)).isNotNull();
+        run(TICK_MILLIS);
+        assertThat(registry.find(I0)).isNull();
+    }
+
+    private void register(String zone, int count, CheckStatus status, long removeAfterMillis) {
+        HealthCheck check = Fixtures.probed("ready", status, Fixtures.probe("/"), removeAfterMillis);
+        for (int i = 0; i < count; i++) {
+            InstanceSpec spec = Fixtures.spec("shop/" + zone + '-' + i, InstanceSpec.NO_TTL, 0);
+            apply(Fixtures.register(Fixtures.inZone(zone, spec).withChecks(List.of(check))));
+        }
+    }
+
+    private void beginTerm() {
+        remover.beginTerm(registry.term(), () -> {
+            viewReads++;
+            return new CatalogView(registry.image());
+        });
+    }
+
+    private void run(long millis) {
+        for (long passed = 0; passed < millis; passed += TICK_MILLIS) {
+            registry.advance(TICK_MILLIS);
+            due().forEach(this::apply);
+        }
+    }
+
+    private List<Command> due() {
+        return remover.dueCommands(new CatalogView(registry.image()), registry.timeMillis());
+    }
+
+    private void apply(Command command) {
+        registry.apply(command);
+        remover.changed(new ChangeSet(registry.revision(), registry.timeMillis(), registry.lastChanges()));
+    }
+}

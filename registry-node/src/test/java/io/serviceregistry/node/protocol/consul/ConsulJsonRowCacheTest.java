@@ -1,0 +1,42 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.EncodedInstance;
+import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.RowType;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
+import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.StateMachineDriver;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ConsulJsonRowCacheTest {
+    private final StateMachineDriver registry = StateMachineDriver.started();
+    private final ConsulJsonRowCache rows = new ConsulJsonRowCache(new ConsulJsonBuilder("dc1"));
+
+    @ParameterizedTest
+    @EnumSource
+    void reencodesOnlyTheChangedInstance(RowType shape) {
+        List.of("a", "b", "c")
+                .forEach(id -> registry.apply(Fixtures.register(
+                        ConsulApiFixture.nonConsulInstance("web", id).build())));
+        List<EncodedInstance> before = encode(shape);
+
+        registry.apply(Fixtures.updateMetadata("web/b", 0, "colour", "blue"));
+
+        List<EncodedInstance> after = encode(shape);
+        assertThat(after.get(0)).isSameAs(before.get(0));
+        assertThat(after.get(2)).isSameAs(before.get(2));
+        assertThat(after.get(1).rows().get(0).json())
+                .isNotEqualTo(before.get(1).rows().get(0).json());
+    }
+
+    private List<EncodedInstance> encode(RowType shape) {
+        ConsulCatalog catalog = ConsulCatalog.of("default", new CatalogView(registry.image()));
+        return catalog.instancesOf("web")
+                .map(instance -> rows.of(catalog, instance, shape))
+                .toList();
+    }
+}

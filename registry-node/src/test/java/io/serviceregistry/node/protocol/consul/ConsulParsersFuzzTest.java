@@ -1,0 +1,101 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
+import io.serviceregistry.node.protocol.consul.model.ConsulProbeDefinition;
+import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
+import io.serviceregistry.node.testkit.ParserFuzzer;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests and fuzzes the parsers of the Consul API. */
+class ConsulParsersFuzzTest {
+    private static final ConsulInstanceData.Node NODE = new ConsulInstanceData.Node("n", "10.0.0.7", Map.of());
+
+    @Test
+    void aRegistrationIsParsedOrRejected() {
+        String valid =
+                "{'Name':'a','Port':1,'Tags':['t'],'Meta':{'k':'v'},'Checks':[{'TTL':'1m3.5s'},{'HTTP':'http://[::1]:1/a','Interval':'1s'}]}";
+        ParserFuzzer.text(ConsulParsersFuzzTest.class, valid.replace('\'', '"'), ConsulApiException.class, text -> {
+            try {
+                var unused = ConsulRegistration.ofAgent(
+                                NODE, new ConsulJsonObject("body", ConsulApiFixture.JSON.readTree(text)))
+                        .toDraft("default", false);
+            } catch (JsonProcessingException e) {
+                throw ConsulApiException.invalid("no JSON");
+            }
+        });
+    }
+
+    @Test
+    void aFilterIsEvaluatedOrRejected() throws Exception {
+        JsonNode row = ConsulApiFixture.json(
+                "{'Service':{'Tags':['a b'],'Port':1,'Meta':{'x.y':'1'}},'Checks':[{'Status':'passing'},{'Status':'critical'}]}");
+        List<String> matching = List.of(
+                "`a b` in Service.Tags",
+                "a not in Service.Tags",
+                "Service.Meta contains \"x.y\"",
+                "Service.Meta[\"x.y\"] == 1",
+                "Node.Meta.x != 1",
+                "Node.Meta is empty",
+                "Service.Tags is not empty",
+                "Checks.Status==critical",
+                "Service.Port == 1 or Service.Port == 2 and Service.Port == 3");
+        for (String text : matching) {
+            assertThat(ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS))
+                    .as(text)
+                    .accepts(row);
+            assertThat(ConsulFilterParser.parse("not (" + text + ')', ConsulFilterParser.HEALTH_SELECTORS))
+                    .as(text)
+                    .rejects(row);
+        }
+        for (String text :
+                List.of("Service.ID matches a", "Service.ID == \"a", "Service.ID == a b", "(".repeat(9_000))) {
+            assertThatThrownBy(() -> ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS))
+                    .isInstanceOf(ConsulApiException.class);
+        }
+        ParserFuzzer.text(
+                ConsulParsersFuzzTest.class, String.join(" and ", matching), ConsulApiException.class, text -> {
+                    var unused = ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS)
+                            .test(row);
+                });
+    }
+
+    @Test
+    void theWaitTimeDefaultsToFiveMinutesAndIsCappedAtTen() {
+        assertThat(Stream.of("", "0s", "120000ms", "1m30s", "1.1s", "9".repeat(60) + 'h')
+                        .map(ConsulBlockingQueries::waitMillis))
+                .containsExactly(300_000L, 300_000L, 120_000L, 90_000L, 1_100L, 600_000L);
+    }
+
+    @Test
+    void localhostInACheckIsTheCallersHost() throws Exception {
+        for (String target : List.of("localhost:1", "127.0.0.1:1", "[::1]:1", ":1")) {
+            ConsulJsonObject check =
+                    new ConsulJsonObject("check", ConsulApiFixture.json("{'TCP':'" + target + "','Interval':'1s'}"));
+            assertThat(ConsulProbeDefinition.read("tcp", check, NODE.address()).target())
+                    .isEqualTo("tcp://10.0.0.7:1");
+        }
+    }
+
+    @Test
+    void theStoredDocumentKeepsItsFieldNames() throws Exception {
+        JsonNode stored = ConsulApiFixture.json("""
+                {'node':{'name':'n','address':'h','meta':{}},'service':{'id':'a','address':'','port':1,'tags':['t'],'passing':2,'warning':1,
+                'tagOverride':true,'taggedAddresses':{'wan':{'host':'w','port':2}}},'copied':true,'maintenance':{'ofService':'s','ofNode':'n'},
+                'checks':[{'id':'c','name':'d','notes':'e','type':'ttl','added':true}]}""");
+        ConsulInstanceData read = ConsulInstanceData.of(ConsulApiFixture.nonConsulInstance("a", "n/a")
+                .origin(new InstanceOrigin("consul", stored.toString()))
+                .build());
+        assertThat(ConsulApiFixture.json(read.toOrigin().document())).isEqualTo(stored);
+    }
+}

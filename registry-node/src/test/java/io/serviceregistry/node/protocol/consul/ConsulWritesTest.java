@@ -1,0 +1,454 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.checks.HttpProbeSpec;
+import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.DeregisterInstance;
+import io.serviceregistry.node.core.command.SetOverride;
+import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
+import io.serviceregistry.node.protocol.http.UnescapedQueries;
+import io.serviceregistry.node.replication.NoQuorumException;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the write endpoints of the Consul API. */
+class ConsulWritesTest {
+    private static final String WEB = "'Name':'web','Port':80,'Check':{'TTL':'9s'}";
+
+    private final ConsulApiFixture agent = new ConsulApiFixture();
+
+    ConsulWritesTest() throws Exception {}
+
+    @AfterEach
+    void close() throws Exception {
+        agent.close();
+    }
+
+    @Test
+    void anIdIsUniqueWithinItsNode() throws Exception {
+        agent.register(WEB);
+        agent.register(WEB, "X-Registry-Node", "b");
+        agent.put("/_node/c/v1/agent/service/register {" + WEB + '}');
+        agent.put("/_node/b/v1/agent/service/deregister/web");
+        assertThat(agent.instances("web"))
+                .extracting(each -> each.instance().key().instanceId())
+                .containsExactly("127.0.0.1/web", "c/web");
+
+        agent.register("'Name':'shop','ID':'web'");
+        assertThat(agent.findValues("Service", "agent/services")).containsExactly("shop");
+        assertThat(agent.instances("web")).hasSize(1);
+    }
+
+    @Test
+    void ignoresAnUntrustedProxyHeaderAndLogsAReplacementByAnotherHost() {
+        try (ConsulLogCapture log = new ConsulLogCapture()) {
+            for (String host : List.of("192.0.2.1", "192.0.2.1", "192.0.2.2")) {
+                agent.register("'Name':'web','Address':'" + host + "'", "X-Forwarded-For", host);
+            }
+            assertThat(agent.spec("web").key().instanceId()).isEqualTo("127.0.0.1/web");
+            assertThat(log.lines)
+                    .singleElement()
+                    .asString()
+                    .containsSubsequence("web", "192.0.2.1", "192.0.2.2", "auth.trusted-proxies");
+        }
+    }
+
+    @Test
+    void aServiceRoundTripsAndOtherProtocolsSeeItsValidFields() throws Exception {
+        String given = """
+                'ID':'a/b ü','Address':'fd00::7','Port':443,'Tags':['z','urlprefix-/ strip=/x','a'],'Meta':{'zone':'eu','secure':'true'},
+                'Weights':{'Passing':7,'Warning':0},'EnableTagOverride':true,'TaggedAddresses':{'wan':{'Address':'h','Port':1}}""";
+        agent.register("'Name':'web'," + given);
+
+        assertThat(agent.get("agent/service/a/b%20%C3%BC").properties())
+                .containsAll(ConsulApiFixture.json('{' + given + '}').properties());
+        InstanceSpec spec = agent.spec("web");
+        assertThat(List.of(
+                        spec.key().instanceId(),
+                        spec.endpoints().get(0).uri(),
+                        spec.tags(),
+                        spec.zone(),
+                        spec.weight()))
+                .hasToString("[127.0.0.1/a/b%20%C3%BC, https://[fd00::7]:443, [a, z], eu, 700]");
+    }
+
+    @Test
+    void acceptsAnyServiceNameAndEscapesItForOtherProtocols() throws Exception {
+        List<String> names = List.of("a:b", "a/b", "a#b", "a b", "a*", "a$\uD83D\uDE00", "Büro");
+        for (String name : names) {
+            agent.register("'Name':'" + name + "'");
+            String path =
+                    URLEncoder.encode(name.toUpperCase(Locale.ROOT), UTF_8).replace("+", "%20");
+            assertThat(agent.findValues("ServiceName", "catalog/service/" + path))
+                    .containsExactly(name);
+        }
+        assertThat(agent.get("catalog/services").fieldNames()).toIterable().containsAll(names);
+        assertThat(agent.instances("a_x003A_b")).hasSize(1);
+        agent.put("agent/service/deregister/a:b");
+        assertThat(agent.instances("a_x003A_b")).isEmpty();
+
+        for (String notAnEncoding : List.of("a_x0041_", "a_xD800_")) {
+            agent.add(ConsulApiFixture.nonConsulInstance(notAnEncoding, "i"));
+            assertThat(agent.findValues("ServiceName", "catalog/service/" + notAnEncoding))
+                    .containsExactly(notAnEncoding);
+        }
+    }
+
+    @Test
+    void anAddressMayHaveAPortOrBeAUrl() throws Exception {
+        for (Map.Entry<String, String> address : Map.of(
+                        "h:80", "http://h:80", "https://h/x", "https://h:81", "[fd00::7]:82", "http://[fd00::7]:82")
+                .entrySet()) {
+            agent.register("'Name':'web','Port':81,'Address':'" + address.getKey() + "'");
+            assertThat(agent.findValues("Address", "agent/service/web")).containsExactly(address.getKey());
+            assertThat(agent.spec("web").endpoints().get(0).uri()).isEqualTo(address.getValue());
+        }
+    }
+
+    @Test
+    void largeTagsAndMetaRoundTripAlsoAfterACheckChange() throws Exception {
+        ObjectNode service = ConsulJsonBuilder.object().put("Name", "web");
+        IntStream.range(0, 40).forEach(i -> service.withArrayProperty("Tags").add(i + "t".repeat(464)));
+        IntStream.range(0, 64).forEach(i -> service.withObjectProperty("Meta").put("k" + i, "v".repeat(512)));
+        agent.put("agent/service/register " + service);
+        agent.put("agent/check/register {'Name':'c','ServiceID':'web','TTL':'9s'}");
+
+        assertThat(agent.get("agent/service/web").properties())
+                .containsAll(service.<ObjectNode>without("Name").properties());
+    }
+
+    @Test
+    void aCheckUrlMayHaveCredentialsAndUnescapedCharacters() {
+        agent.register("""
+                'Name':'web','Check':{'HTTP':'http://:p@w%3A@h//a b/[ü]?c[]=|%','Interval':'3s','Header':{'Connection':['close']}}""");
+
+        ProbeSpec probe =
+                Objects.requireNonNull(agent.spec("web").checks().get(0).probe());
+        assertThat(HttpProbeSpec.get(probe.path()).path()).isEqualTo("//a%20b/%5B%C3%BC%5D?c[]=%7C%25");
+        assertThat(probe.headers()).isEqualTo(Map.of("Authorization", "Basic OnBAdzo="));
+        assertThat(agent.spec("web") + agent.send("GET health/service/web")).doesNotContain("p@w", "OnBAdzo");
+    }
+
+    @Test
+    void acceptsAHeartbeatWithAnyNote() throws Exception {
+        agent.register(WEB);
+        for (String base : List.of("/v1", "/_node/127.0.0.1/v1")) {
+            for (Map.Entry<String, String> note : UnescapedQueries.VALUES.entrySet()) {
+                agent.put("agent/check/fail/service:web");
+                String target = base + "/agent/check/pass/service:web?note=" + note.getKey();
+
+                assertThat(UnescapedQueries.put(agent.http.port(), target))
+                        .as(target)
+                        .contains("200");
+                assertThat(agent.spec("web").checks().get(0).output()).isEqualTo(note.getValue());
+            }
+        }
+        assertThat(agent.send("GET health/service/web?tag=../a")).isEqualTo("200 []");
+    }
+
+    @Test
+    void aTtlCheckBecomesTheLeaseAndItsServiceSurvivesExpiry() throws Exception {
+        agent.register(WEB);
+        assertThat(health()).isEqualTo("503 critical");
+        agent.put("agent/check/warn/service:web?note=" + "%C3%BC".repeat(600));
+        assertThat(health()).isEqualTo("429 warning");
+        agent.put("agent/check/update/service:web {'Status':'passing','Output':'fine'}");
+        assertThat(agent.findValues("Output", "agent/checks")).containsExactly("fine");
+
+        agent.advanceAndExpire(Duration.ofMinutes(1));
+        agent.advanceAndExpire(Duration.ofMinutes(2));
+        assertThat(agent.findValues("Output", "health/state/critical")).containsExactly("TTL expired");
+        agent.put("agent/check/pass/service:web");
+        assertThat(health()).isEqualTo("200 passing");
+        agent.put("agent/check/fail/service:web");
+        assertThat(agent.instances("web").get(0).status()).isEqualTo(EffectiveStatus.DOWN);
+    }
+
+    @Test
+    void anotherTtlCheckBecomesTheLeaseWhenTheLeaseCheckIsRemoved() throws Exception {
+        agent.register("'Name':'web','Checks':[{'TTL':'100h'},{'TTL':'9s'},{'TTL':'1h'}]");
+        for (int check = 1; check <= 3; check++) {
+            agent.put("agent/check/pass/service:web:" + check);
+        }
+        assertThat(health()).isEqualTo("200 passing");
+
+        agent.advanceAndExpire(Duration.ofMinutes(1));
+        agent.put("agent/check/warn/service:web:3");
+        assertThat(agent.findValues("Status", "health/checks/web")).containsExactly("passing", "critical", "warning");
+
+        agent.put("agent/check/deregister/service:web:2");
+        assertThat(agent.spec("web").ttlMillis()).isEqualTo(3_600_000);
+        assertThat(agent.findValues("Status", "health/checks/web")).containsExactly("passing", "warning");
+    }
+
+    @Test
+    void deregisterCriticalServiceAfterIsAtLeastOneMinute() {
+        agent.register("'name':'web','check':{'ttl':'1.5s','deregister_critical_service_after':'1s'}");
+        assertThat(agent.spec("web").ttlMillis()).isEqualTo(1_500);
+        assertThat(agent.spec("web").removeAfterMillis()).isEqualTo(60_000);
+        assertThat(agent.spec("web").checks().get(0).removeAfterMillis()).isEqualTo(60_000);
+    }
+
+    @Test
+    void otherChecksBecomeProbesOfEndpoints() throws Exception {
+        agent.register("""
+                'Name':'web','Address':'h','Port':80,'Checks':[{'HTTP':'http://h/up?x','Interval':'3s','Header':{'Key':['secret']}},
+                {'TCP':'h:81','Timeout':'5m','DeregisterCriticalServiceAfter':'720h','Interval':'3s'},{'GRPC':'h:82/pay','GRPCUseTLS':true,'Interval':'1m','FailuresBeforeCritical':2}]""");
+        agent.put("agent/check/deregister/service:web:2");
+        agent.put("agent/check/register {'Name':'port','ServiceID':'web','TCP':'h:83','Interval':'5s'}");
+
+        InstanceSpec spec = agent.spec("web");
+        assertThat(spec.checks().stream()
+                        .map(check -> Objects.requireNonNull(check.probe()))
+                        .map(probe -> probe.findTarget(spec.endpoints())
+                                        .orElseThrow()
+                                        .uri()
+                                + List.of(probe.path(), probe.intervalMillis(), probe.failures(), probe.headers())))
+                .containsExactly(
+                        "grpcs://h:82[pay, 60000, 2, {}]",
+                        "http://h:80[/up?x, 3000, 1, {Key=secret}]",
+                        "tcp://h:83[, 5000, 1, {}]");
+        assertThat(spec.ttlMillis()).isEqualTo(InstanceSpec.NO_TTL);
+        assertThat(spec.origin() + agent.send("GET health/service/web")).doesNotContain("secret");
+        assertThat(agent.send("PUT agent/check/pass/port")).startsWith("400").contains("TTL");
+    }
+
+    @Test
+    void aNewRegistrationKeepsStatusMaintenanceAndAddedChecks() throws Exception {
+        agent.register(WEB);
+        agent.put("agent/check/pass/service:web");
+        agent.put("agent/check/register {'Name':'port','ServiceID':'web','TCP':'h:1','Interval':'5s'}");
+        agent.put("agent/service/maintenance/web?enable=true&reason=upgrade");
+        agent.register(WEB);
+        assertThat(agent.findValues("CheckID", "health/state/critical"))
+                .containsExactly("port", "_service_maintenance:web");
+        assertThat(agent.findValues("Name", "health/checks/web")).contains("Service Maintenance Mode");
+        assertThat(agent.findValues("Notes", "health/checks/web")).contains("upgrade");
+
+        agent.put("agent/service/register?replace-existing-checks {" + WEB + '}');
+        agent.put("agent/service/maintenance/web?enable=false");
+        assertThat(health()).isEqualTo("200 passing");
+    }
+
+    @Test
+    void nodeMaintenanceAppliesToNewServicesAndKeepsServiceMaintenance() throws Exception {
+        agent.register("'Name':'db'");
+        agent.put("agent/service/maintenance/db?enable=true");
+        agent.put("agent/maintenance?enable=true");
+        agent.register("'Name':'web'");
+        assertThat(health()).isEqualTo("503 maintenance");
+        assertThat(agent.findValues("CheckID", "health/node/127.0.0.1")).containsOnlyOnce("_node_maintenance");
+
+        agent.put("agent/maintenance?enable=false");
+        assertThat(health()).isEqualTo("200 passing");
+        assertThat(agent.spec("db").status()).isEqualTo(DeclaredStatus.OUT_OF_SERVICE);
+    }
+
+    @Test
+    void theCatalogAcceptsServicesOfAnyNode() throws Exception {
+        for (String id : List.of("a", "b")) {
+            agent.put(
+                    "catalog/register {'Node':'ext','Address':'h','NodeMeta':{'r':'1'},'Service':{'Service':'db','ID':'"
+                            + id + "'}}");
+        }
+        agent.put("catalog/register {'Node':'ext','Check':{'CheckID':'c','ServiceID':'a','Status':'warning'}}");
+        assertThat(agent.findValues("ServiceID", "health/service/db?passing&node-meta=r:1"))
+                .containsExactly("b");
+        assertThat(agent.get("health/service/db?node-meta=r:2")).isEmpty();
+        agent.put("catalog/deregister {'Node':'ext','CheckID':'c'}");
+        agent.put("catalog/deregister {'Node':'ext','ServiceID':'b'}");
+        assertThat(agent.findValues("ServiceID", "health/service/db?passing")).containsExactly("a");
+        agent.put("catalog/deregister {'Node':'ext'}");
+        assertThat(agent.send("GET catalog/node/ext")).isEqualTo("200 null");
+    }
+
+    @Test
+    void aLaggingNodeFindsAServiceRegisteredOnAnotherNode() {
+        agent.register(WEB);
+        InstanceSpec spec = agent.spec("web");
+        for (String line : List.of(
+                "PUT agent/check/pass/service:web", "GET agent/service/web", "PUT agent/service/deregister/web")) {
+            agent.node.applyAsOperator(new DeregisterInstance(spec.key(), 0));
+            agent.node.beforeBarrier = () -> agent.add(spec.toBuilder());
+            assertThat(agent.send(line)).as(line).startsWith("200");
+        }
+    }
+
+    @Test
+    void aCheckChangeDoesNotRestoreADeregisteredService() {
+        agent.register(WEB);
+        InstanceKey key = agent.spec("web").key();
+        AtomicBoolean deregistered = new AtomicBoolean();
+        agent.node.onAdmission = action -> {
+            if (action == ApiAction.REGISTER && !deregistered.getAndSet(true)) {
+                agent.node.applyAsOperator(new DeregisterInstance(key, 0));
+            }
+        };
+        assertThat(agent.send("PUT agent/check/deregister/service:web")).startsWith("404");
+        assertThat(agent.instances("web")).isEmpty();
+    }
+
+    @Test
+    void aCheckChangeDoesNotUndoConcurrentMaintenance() {
+        agent.register(WEB);
+        Command maintenance =
+                new UpdateInstance(agent.spec("web").key(), 0, 0, DeclaredStatus.OUT_OF_SERVICE, null, null, 0);
+        agent.node.onAdmission = action -> {
+            if (action == ApiAction.REGISTER) {
+                agent.node.applyAsOperator(maintenance);
+            }
+        };
+        agent.put("agent/check/deregister/service:web");
+        assertThat(health()).isEqualTo("503 maintenance");
+    }
+
+    @Test
+    void writesDoNotCountAgainstTheReadRateLimit() {
+        agent.register(WEB);
+        agent.put("agent/check/pass/service:web");
+        assertThat(agent.node.admissions)
+                .extracting(GrpcApiFixture.Admission::action)
+                .doesNotContain(ApiAction.READ);
+    }
+
+    @Test
+    void aRegistrationWaitsForALeader() {
+        AtomicInteger barriers = new AtomicInteger();
+        agent.node.beforeBarrier = () -> {
+            if (barriers.incrementAndGet() == 1) {
+                throw new NoQuorumException("nobody leads");
+            }
+        };
+        agent.register(WEB);
+        assertThat(agent.instances("web")).hasSize(1);
+    }
+
+    @Test
+    void renewsDisablesAndDeregistersAnInstanceOfAnotherProtocol() {
+        agent.add(ConsulApiFixture.nonConsulInstance("web", "web").ttlMillis(9_000));
+        agent.advanceAndExpire(Duration.ofMinutes(1));
+        agent.put("agent/check/pass/service:web");
+        agent.put("agent/service/maintenance/web?enable=true");
+        assertThat(health()).isEqualTo("503 maintenance");
+        agent.node.applyAsOperator(
+                new SetOverride(OverrideScope.of(agent.spec("web").key()), DeclaredStatus.DRAINING, "", "", 0));
+        agent.put("agent/service/maintenance/web?enable=false");
+        assertThat(health()).isEqualTo("200 passing");
+        agent.put("agent/service/deregister/web");
+        assertThat(agent.instances("web")).isEmpty();
+    }
+
+    @Test
+    void rejectsWritesFromBrowsers() {
+        agent.register(WEB);
+        String path = " agent/service/deregister/web";
+        assertThat(agent.send("GET" + path, "User-Agent", "Mozilla/5.0")).startsWith("405");
+        assertThat(agent.send("GET" + path, "User-Agent", "python", "Accept-Language", "en"))
+                .startsWith("405");
+        assertThat(agent.send("POST" + path)).startsWith("405");
+        assertThat(agent.send("PUT" + path, "Origin", "http://page.example")).startsWith("403");
+        assertThat(agent.send("GET" + path, "User-Agent", "python-requests/2")).startsWith("200");
+    }
+
+    @Test
+    void theDefaultNamespaceAndPartitionMayBeNamedInABody() {
+        assertThat(agent.send("PUT agent/service/register {'Name':'a','Namespace':'default','Partition':'default',"
+                        + "'Check':{'TTL':'10s','Namespace':'default'}}"))
+                .startsWith("200");
+    }
+
+    @Test
+    void theSizeLimitIsReportedWithConsulsFieldNames() {
+        assertThat(agent.send("PUT agent/service/register {'Name':'a','Check':{'TTL':'10s','Notes':'"
+                        + "x".repeat(65_400) + "'}}"))
+                .startsWith(
+                        "400 Invalid service: Tags, Meta, TaggedAddresses and the names and Notes of checks exceed");
+    }
+
+    @Test
+    void rejectsInvalidAndUnsupportedRequestsWithoutChanges() {
+        """
+        REGISTER                                              | 400 Missing service name
+        REGISTER {'Name':                                     | 400 body
+        REGISTER {'Name':'a','ID':'a/'}                       | 400 Invalid ID
+        REGISTER []                                           | 400 Request decode failed
+        REGISTER {'Name':'a ','ID':'a'}                       | 400 Invalid Name
+        REGISTER {'Name':'a','Meta':{'a b':'c'}}              | 400 Invalid Meta
+        REGISTER {'service':{'name':'a'}}                     | 400 Missing service name: send the service itself
+        REGISTER {'Name':'a','Address':'0.0.0.0:80'}          | 400 Invalid service address
+        REGISTER {'Name':'a','Address':'0.0.0.0'}             | 400 Invalid service address
+        REGISTER {'Name':'a','Address':'[::]'}                | 400 Invalid service address
+        REGISTER {'Name':'a','Address':'h x'}                 | 400 Invalid service address
+        REGISTER {'Name':'a','Port':65536}                    | 400 Request decode failed: Port
+        REGISTER {'Name':'a','Tags':[1]}                      | 400 Request decode failed: Tags
+        REGISTER {'Name':'a','Tags':['\\ud800']}              | 400
+        REGISTER {'Name':'a','Chekc':{'TTL':'1s'}}            | 400 The field 'Chekc'
+        REGISTER {'Name':'a','Connect':{'Native':true}}       | 400 Connect is not supported
+        REGISTER {'Name':'a','Connect':{'SidecarService':{}}} | 400 Connect is not supported
+        CHECKS {'Args':['ls'],'Interval':'1s'}]}              | 400 Scripts are disabled
+        CHECKS {'AliasService':'b'}]}                         | 400 Invalid check: one of
+        CHECKS {'TTL':'10'}]}                                 | 400 Invalid TTL
+        CHECKS {'TTL':'0s'}]}                                 | 400 Invalid check: TTL
+        CHECKS {'HTTP':'http://h','Interval':'1s','Method':'FETCH'}]} | 400 Invalid check Method
+        CHECKS {'TTL':'1s','CheckID':'a\\u0001b'}]}            | 400 Invalid ID
+        REGISTER {'Name':'a','ID':'a\\u0001b'}                 | 400 Invalid ID
+        REGISTER {'Name':'a','Namespace':'other'}             | 400 The field 'Namespace'
+        CHECKS {'HTTP':'http://h'}]}                          | 400 Invalid check: Interval
+        CHECKS {'TCP':'h','Interval':'1s'}]}                  | 400 Invalid check: TCP
+        CHECKS {'HTTP':'http://h','Interval':'1s','Body':'x'}]} | 400 The field 'Body'
+        PUT agent/check/register {'Name':'c','TTL':'1s'}      | 400 Missing ServiceID
+        PUT agent/check/register {'Name':'c','TTL':'1s','ServiceID':'x'} | 404 Unknown service ID
+        PUT agent/service/deregister/x | 404 Unknown service ID 'x'. Ensure that the service ID is passed, not the service name.
+        PUT agent/service/deregister/                         | 400 Missing name
+        PUT agent/check/deregister/x                          | 404 Unknown check ID
+        PUT agent/check/update/x {'Status':'fine'}            | 400 Invalid check status
+        PUT agent/service/maintenance/x                       | 400 Missing value for enable
+        PUT agent/maintenance?enable=true                     | 400 The node
+        PUT catalog/register {'Node':'n','Address':'h'}       | 400 One service
+        PUT catalog/deregister {'Node':'n','Service':'x'}     | 400 The field 'Service'
+        GET agent/service/x                                   | 404 Unknown service ID
+        GET agent/health/service/name/x                       | 404 ServiceName
+        GET health/service/a?wait=soon                        | 400 Invalid wait time
+        GET health/service/a?index=-1                         | 400 Invalid index
+        GET health/service/a?passing=yes                      | 400 Invalid value for ?passing
+        GET health/service/a?stale&consistent | 400 Cannot specify ?stale with ?consistent, conflicting semantics.
+        GET health/service/a?filter=Nothing==1                | 400 Invalid filter
+        GET health/service/a?dc=other                         | 500 No path to datacenter
+        GET health/service/a?ns=other                         | 400 ?ns is not supported
+        GET /_node/a%20b/v1/agent/self                        | 400 Invalid node name
+        GET kv/                                               | 400 Missing key name
+        PUT kv/a 1                                            | 400 '/v1/kv/a' is not supported
+        PUT session/create                                    | 400 '/v1/session/create' is not supported
+        GET connect/ca/roots                                  | 404 '/v1/connect/ca/roots' is not supported
+        """.replace("CHECKS ", "REGISTER {'Name':'a','Checks':[")
+                .replace("REGISTER", "PUT agent/service/register")
+                .lines()
+                .map(line -> line.split(" *\\| ", 2))
+                .forEach(row -> assertThat(agent.send(row[0])).as(row[0]).startsWith(row[1]));
+        assertThat(agent.index("catalog/services")).isEqualTo(1);
+    }
+
+    private String health() {
+        return agent.send("GET agent/health/service/id/web?format=text");
+    }
+}

@@ -1,0 +1,59 @@
+package io.serviceregistry.node.protocol.consul.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
+import io.serviceregistry.node.testkit.ManualClock;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the TTL check timers of one node, tick by tick. The fixture's own timers never fire, because its clock does not advance. */
+class TtlCheckTimersTest {
+    private final ConsulApiFixture agent = new ConsulApiFixture();
+    private final ManualClock clock = new ManualClock();
+    private final TtlCheckTimers timers =
+            new TtlCheckTimers(agent.node.useCases.registrations(), agent.node.consensus, clock);
+
+    TtlCheckTimersTest() throws Exception {
+        agent.register("'Name':'web','Checks':[{'TTL':'1h'},{'CheckID':'job','TTL':'10s','Status':'passing'}]");
+        timers.tick(catalog());
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        agent.close();
+    }
+
+    @Test
+    void onlyItsOwnHeartbeatsKeepACheckPassing() {
+        assertThat(statusAfter(9, catalog())).isEqualTo(CheckStatus.PASSING);
+        agent.put("agent/check/pass/job");
+        timers.tick(catalog());
+        assertThat(statusAfter(9, catalog())).isEqualTo(CheckStatus.PASSING);
+
+        agent.put("agent/check/pass/service:web:1");
+        assertThat(statusAfter(2, catalog())).isEqualTo(CheckStatus.CRITICAL);
+
+        agent.put("agent/check/pass/job");
+        assertThat(statusAfter(1, catalog())).isEqualTo(CheckStatus.PASSING);
+    }
+
+    @Test
+    void aLaggingNodeDoesNotExpireARenewedCheck() {
+        ConsulCatalog stale = catalog();
+        agent.put("agent/check/pass/job");
+        assertThat(statusAfter(11, stale)).isEqualTo(CheckStatus.PASSING);
+    }
+
+    private CheckStatus statusAfter(int seconds, ConsulCatalog view) {
+        clock.advance(Duration.ofSeconds(seconds));
+        timers.tick(view);
+        return agent.spec("web").findCheck("ttl-2").orElseThrow().status();
+    }
+
+    private ConsulCatalog catalog() {
+        return ConsulCatalog.of("default", agent.node.log.views().current());
+    }
+}

@@ -1,0 +1,326 @@
+package io.serviceregistry.node.protocol.grpc;
+
+import io.grpc.BindableService;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.FixedConsensusView;
+import io.serviceregistry.node.api.RecordingWrites;
+import io.serviceregistry.node.api.cluster.ClusterEventLog;
+import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
+import io.serviceregistry.node.api.cluster.NodeStatusReport;
+import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
+import io.serviceregistry.node.api.operation.BackupOperations;
+import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.NamespaceLister;
+import io.serviceregistry.node.api.operation.RecentChangesReader;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.WatchOperations;
+import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.RequestIdGenerator;
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.node.config.cluster.ClusterConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.NodeAddresses;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.config.section.LimitsConfig;
+import io.serviceregistry.node.config.section.RateLimitConfig;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.RaiseFeatureLevel;
+import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.tls.NodeTlsStatus;
+import io.serviceregistry.node.peer.ForwardedWriteHandler;
+import io.serviceregistry.node.peer.PeerGrpcService;
+import io.serviceregistry.node.peer.PeerServer;
+import io.serviceregistry.node.peer.ReadIndexProvider;
+import io.serviceregistry.node.protocol.grpc.service.PublicGrpcServices;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.replication.ConsensusView.Role;
+import io.serviceregistry.node.replication.WritePriority;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ManualReadiness;
+import io.serviceregistry.node.testkit.PlaintextFixtures;
+import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
+import io.serviceregistry.node.watch.WatchHub;
+import io.serviceregistry.node.watch.WatchLimits;
+import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A complete gRPC server on loopback, backed by a single-node in-memory log. Tests may set its fields at any time. Also used to test other
+ * protocols that call the same services.
+ */
+public final class GrpcApiFixture implements AutoCloseable {
+    public static final LimitsConfig LIMITS =
+            new LimitsConfig(100_000, 1_000_000, 20_000, 32 << 20, 1 << 20, 1_000, 1_000, 1_000);
+    public static final int HISTORY_CHANGES = 1_000;
+    public static final int HISTORY_BYTES = 1 << 20;
+    public static final int MAX_WATCHES = 3;
+    /** Size of the memory pool for unread responses. */
+    public static final int RESPONSE_MEMORY_BYTES = 4 << 20;
+
+    static final ClusterMember N1 =
+            member("n1", "10.0.0.1", PortType.GRPC, PortType.PEER, PortType.RAFT, PortType.HTTP);
+    static final ClusterMember N2 = member("n2", "10.0.0.2", PortType.GRPC, PortType.PEER, PortType.RAFT);
+    public static final ClusterConfig CLUSTER = new ClusterConfig("local", List.of(N1, N2));
+
+    public final RecordingWrites log = new RecordingWrites();
+    public final ConsensusView consensus = FixedConsensusView.leader("n1");
+    public final RecordingClusterControl control = new RecordingClusterControl();
+    public volatile CompletableFuture<CatalogView> barrier = new CompletableFuture<>();
+    public final ManualReadiness readiness = new ManualReadiness();
+    public volatile OptionalLong ageMillis = OptionalLong.of(250);
+    volatile Duration lastReadTimeout = Duration.ZERO;
+    /** Runs before each read barrier, to simulate changes that the node learns of only from the leader. */
+    public volatile Runnable beforeBarrier = () -> {};
+    /** Runs at each admission check, to inject an event between two steps of a call. */
+    public volatile Consumer<ApiAction> onAdmission = action -> {};
+
+    /** The caller and action of each admission check, in order. */
+    public final Queue<Admission> admissions = new ConcurrentLinkedQueue<>();
+
+    public final AdmissionControl admission;
+    public final ManualClock clock = new ManualClock();
+    public final ResponseMemoryPool responseMemory = ResponseMemoryFixtures.of(RESPONSE_MEMORY_BYTES, clock);
+    public final WatchHub hub = new WatchHub(
+            new WatchLimits(HISTORY_CHANGES, HISTORY_BYTES, MAX_WATCHES),
+            () -> log.views().current(),
+            Runnable::run,
+            Runnable::run);
+    public final ClusterEventLog diary = new ClusterEventLog(
+            this::status,
+            () -> List.of("n2"),
+            nodeId -> false,
+            (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
+            clock);
+    private final Executor backupThreads = task -> new Thread(task, "backup").start();
+    public final ApiOperations useCases;
+    public final List<BindableService> services;
+    final GrpcServer server;
+    public final PeerServer peers;
+    final ManagedChannel channel;
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+
+    /** One recorded admission check. */
+    public record Admission(ApiCaller caller, ApiAction action) {}
+
+    private GrpcApiFixture(
+            RateLimitConfig rateLimits,
+            LimitsConfig limits,
+            ForwardedWriteHandler forwarded,
+            ReadIndexProvider readIndexes)
+            throws Exception {
+        AuthServices auth = AuthFixtures.auth(AuthFixtures.OPEN, rateLimits, clock);
+        admission = new AdmissionControl(readiness, auth, log.views(), this::await, (caller, action) -> {
+            admissions.add(new Admission(caller, action));
+            onAdmission.accept(action);
+        });
+        barrier.complete(log.views().current());
+        log.setListeners(changes -> hub.onChanges(List.of(changes)), hub::onRestore);
+        ApiCommandSubmitter submissions = new ApiCommandSubmitter(
+                log, log.views(), new RequestIdGenerator("n1", new SplittableRandom(1), log.views()), admission);
+        ConsistentViewProvider reads = new ConsistentViewProvider(this::await, log.views(), () -> ageMillis, timer);
+        AdminOperations administration = new AdminOperations(
+                CLUSTER,
+                consensus,
+                this::status,
+                (nodeId, timeout) -> CompletableFuture.failedFuture(new IllegalStateException("away")),
+                diary,
+                control,
+                submissions,
+                admission,
+                timer);
+        useCases = new ApiOperations(
+                new RegistrationOperations(submissions, log, admission),
+                new DiscoveryOperations("local", reads, admission),
+                new WatchOperations("local", reads, admission, hub),
+                administration,
+                new StatusOverrideLister("local", reads, admission),
+                new BackupOperations("1.2.3", reads, admission, new ManualClock()),
+                new NamespaceLister("local", reads, admission),
+                new RecentChangesReader("local", reads, admission, hub.history()),
+                new GrantOperations("local", auth, reads, submissions, admission),
+                new ServiceHistoryReader("local", reads, admission));
+        services = PublicGrpcServices.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
+        server = new GrpcServer(
+                loopback("cluster.members[0].grpc", 0),
+                services,
+                limits,
+                admission,
+                responseMemory,
+                new CallExecutorSelector(Runnable::run, Runnable::run, () -> 0));
+        peers = new PeerServer(
+                "n1",
+                loopback("cluster.members[0].peer", FreePorts.find(1).get(0)),
+                List.of(new PeerGrpcService(
+                        CLUSTER,
+                        consensus,
+                        forwarded,
+                        readIndexes,
+                        index -> index == 0 ? OptionalLong.empty() : OptionalLong.of(index + 1),
+                        this::status)));
+        peers.start();
+        server.start();
+        channel = NettyChannelBuilder.forAddress(loopback("", server.port()).address())
+                .usePlaintext()
+                .build();
+    }
+
+    public static GrpcApiFixture open() throws Exception {
+        return open(AuthFixtures.NO_RATE_LIMITS);
+    }
+
+    static GrpcApiFixture open(RateLimitConfig rateLimits) throws Exception {
+        return new GrpcApiFixture(
+                rateLimits,
+                LIMITS,
+                command -> CompletableFuture.failedFuture(new IllegalStateException("nothing is forwarded here")),
+                (caller, term) -> CompletableFuture.failedFuture(new IllegalStateException("nobody reads here")));
+    }
+
+    public static GrpcApiFixture open(ForwardedWriteHandler forwarded, ReadIndexProvider readIndexes) throws Exception {
+        return new GrpcApiFixture(AuthFixtures.NO_RATE_LIMITS, LIMITS, forwarded, readIndexes);
+    }
+
+    public static PortListener loopback(String key, int port) {
+        return new PortListener(
+                key,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                PlaintextFixtures.TLS,
+                PlaintextFixtures.quotas().clients());
+    }
+
+    public static HostPort address(String host, int port) {
+        return new HostPort(host, port);
+    }
+
+    private static ClusterMember member(String id, String host, PortType... ports) {
+        return new ClusterMember(
+                id,
+                new NodeAddresses(new TreeMap<>(Stream.of(ports)
+                        .collect(Collectors.toMap(port -> port, port -> address(host, port.ordinal() + 1))))));
+    }
+
+    RegistrationServiceGrpc.RegistrationServiceBlockingStub registration() {
+        return RegistrationServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+    }
+
+    DiscoveryServiceGrpc.DiscoveryServiceBlockingStub discovery() {
+        return DiscoveryServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+    }
+
+    AdminServiceGrpc.AdminServiceBlockingStub admin() {
+        return AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS);
+    }
+
+    /** Raises the feature level to the newest one, and applies the commands as an operator. */
+    public void applyAsOperator(Command... commands) {
+        Stream.concat(Stream.of(new RaiseFeatureLevel(1, FeatureLevel.NEWEST)), Stream.of(commands))
+                .forEach(command -> log.submit(WritePriority.LEAVE, AuthFixtures.byOperator(command), Duration.ZERO)
+                        .join());
+    }
+
+    /** Returns a channel that sends the given bearer token with each call. */
+    Channel channel(String token) {
+        return ClientInterceptors.intercept(channel, AuthFixtures.bearerInterceptor(token));
+    }
+
+    public HostPort peerAddress() {
+        return address(InetAddress.getLoopbackAddress().getHostAddress(), peers.port());
+    }
+
+    public NodeStatusReport status() {
+        return new NodeStatusReport(
+                "n1",
+                Role.LEADER,
+                "n1",
+                StateVersion.of(log.views().current()),
+                "1.2.3",
+                readiness.notReadyReason().isEmpty(),
+                readiness.notReadyReason().orElse(""),
+                7,
+                42,
+                0xabcL,
+                1,
+                2,
+                3,
+                List.of("default/payments"),
+                4,
+                5,
+                6,
+                ConsistencyCheckStatus.NONE,
+                1,
+                2,
+                NodeTlsStatus.OFF,
+                false,
+                false);
+    }
+
+    /** A fake read barrier that returns the current view, once the {@code barrier} future of the test has completed. */
+    private CompletableFuture<CatalogView> await(Duration budget) {
+        lastReadTimeout = budget;
+        beforeBarrier.run();
+        return barrier.thenApply(first -> log.views().current());
+    }
+
+    /** Shuts the server down gracefully as a node does, with a drain timeout that no test reaches. */
+    CompletableFuture<Void> drainAsync() {
+        return CompletableFuture.runAsync(() -> {
+            try {
+                drain(Duration.ofMinutes(5));
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
+            }
+        });
+    }
+
+    void drain(Duration bound) throws InterruptedException {
+        server.prepareToStop();
+        admission.stop();
+        server.drain(bound);
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        channel.shutdownNow();
+        server.close(Duration.ofSeconds(5));
+        peers.close(Duration.ofSeconds(5));
+        timer.shutdownNow();
+        channel.awaitTermination(5, TimeUnit.SECONDS);
+    }
+}

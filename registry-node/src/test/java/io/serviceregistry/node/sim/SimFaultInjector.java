@@ -1,0 +1,102 @@
+package io.serviceregistry.node.sim;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Injects random faults into a simulated cluster, either one at a time or overlapping. */
+final class SimFaultInjector {
+    private final SimCluster cluster;
+    private final SimWorld world;
+
+    SimFaultInjector(SimCluster cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+    }
+
+    /** Injects one fault and schedules the next. */
+    void injectNext() {
+        if (cluster.isQuiet()) {
+            return;
+        }
+        long durationNanos = world.oneIn(8) ? world.between(3_000, 20_000) : world.between(100, 3_000);
+        inject(Math.min(durationNanos, cluster.faultsEndInNanos()));
+        long pauseNanos = world.between(300, 4_000);
+        world.after(
+                cluster.isOneFaultAtATime() ? durationNanos + 3_000 * SimWorld.MILLI + pauseNanos : pauseNanos,
+                this::injectNext);
+    }
+
+    private void inject(long durationNanos) {
+        SimNode node = world.oneIn(2) ? cluster.leader().orElseGet(cluster::anyNode) : cluster.anyNode();
+        int fault = world.below(9);
+        cluster.record("fault " + fault + " of " + node.id() + " for " + durationNanos / SimWorld.MILLI);
+        switch (fault) {
+            case 0, 1 -> node.pause(durationNanos);
+            case 2 -> crash(node, durationNanos);
+            case 3 -> partition(List.of(node), durationNanos);
+            case 4 -> partition(someMinority(), durationNanos);
+            case 5 -> {
+                cluster.network().makeLossy(cluster.nodes());
+                world.after(durationNanos, this::heal);
+            }
+            case 6 -> node.raft().stepDown();
+            case 7 -> {
+                node.applySlowly(durationNanos);
+                cluster.nodes().forEach(each -> each.changeMembership(durationNanos));
+            }
+            default -> {
+                if (world.oneIn(3)) {
+                    cluster.nodes().forEach(each -> crash(each, durationNanos));
+                } else {
+                    node.pause(world.between(50, 450)); // a pause short enough for a leader to keep leadership
+                }
+            }
+        }
+    }
+
+    private void crash(SimNode node, long durationNanos) {
+        if (node.isUp()) {
+            node.crash();
+            world.after(durationNanos, () -> {
+                if (!node.isUp()) {
+                    node.start();
+                }
+            });
+        }
+    }
+
+    private List<SimNode> someMinority() {
+        List<SimNode> minority = new ArrayList<>(cluster.nodes());
+        while (minority.size() > (cluster.nodes().size() - 1) / 2) {
+            minority.remove(world.below(minority.size()));
+        }
+        return minority;
+    }
+
+    private void partition(List<SimNode> minority, long durationNanos) {
+        int directions = world.below(4); // half of the partitions are symmetric, the others one-way
+        for (SimNode inside : minority) {
+            for (SimNode outside : cluster.nodes()) {
+                if (!minority.contains(outside)) {
+                    if (directions != 0) {
+                        cluster.network().cut(inside, outside);
+                    }
+                    if (directions != 1) {
+                        cluster.network().cut(outside, inside);
+                    }
+                }
+            }
+        }
+        world.after(durationNanos, this::heal);
+    }
+
+    private void heal() {
+        cluster.network().heal(cluster.nodes());
+    }
+
+    /** Heals the network and restarts all crashed nodes. */
+    void repairAll() {
+        heal();
+        cluster.nodes().stream().filter(node -> !node.isUp()).forEach(SimNode::start);
+    }
+}

@@ -1,0 +1,104 @@
+package io.serviceregistry.spring;
+
+import io.serviceregistry.client.Endpoint;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.grpc.EndpointUri;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * Adapts a registered instance to Spring Cloud's {@link ServiceInstance}. The zone and weight are added to the metadata, where Spring Cloud
+ * LoadBalancer expects them.
+ */
+record DiscoveredInstance(String serviceId, String instanceId, EndpointUri address, Map<String, String> metadata)
+        implements ServiceInstance {
+
+    /** Adapts an instance at its first HTTP endpoint, or else its first endpoint, ignoring "management". Returns empty if it has none. */
+    static Optional<ServiceInstance> of(Instance instance) {
+        List<EndpointUri> addresses = instance.spec().endpoints().stream()
+                .filter(endpoint -> !endpoint.name().equals("management"))
+                .map(Endpoint::uri)
+                .flatMap(uri -> EndpointUri.read(uri).stream())
+                .toList();
+        return addresses.stream()
+                .filter(address -> address.scheme().startsWith("http"))
+                .findFirst()
+                .or(() -> addresses.stream().findFirst())
+                .map(address -> new DiscoveredInstance(
+                        instance.key().service(), instance.key().instanceId(), address, metadata(instance)));
+    }
+
+    private static Map<String, String> metadata(Instance instance) {
+        Map<String, String> metadata = new LinkedHashMap<>(instance.spec().metadata());
+        metadata.putIfAbsent("weight", String.valueOf(instance.spec().weight()));
+        if (!instance.spec().zone().isEmpty()) {
+            metadata.putIfAbsent("zone", instance.spec().zone());
+        }
+        for (Endpoint endpoint : instance.spec().endpoints()) {
+            EndpointUri.read(endpoint.uri()).ifPresent(address -> addEndpointMetadata(endpoint, address, metadata));
+        }
+        return metadata;
+    }
+
+    /** Adds the metadata keys through which Spring Boot Admin finds the actuator, and net.devh's gRPC client finds the gRPC port. */
+    private static void addEndpointMetadata(Endpoint endpoint, EndpointUri address, Map<String, String> metadata) {
+        if (endpoint.name().equals("grpc")) {
+            metadata.putIfAbsent("gRPC_port", String.valueOf(address.port()));
+        } else if (endpoint.name().equals("management")) {
+            metadata.putIfAbsent("management.scheme", address.scheme());
+            metadata.putIfAbsent("management.address", LocalInstanceDescriptor.bracketed(address.host()));
+            metadata.putIfAbsent("management.port", String.valueOf(address.port()));
+            String path = endpoint.uri().replaceFirst("^[^/]*//[^/?#]*([^?#]*).*", "$1");
+            metadata.putIfAbsent("management.context-path", path.isEmpty() ? "/" : path);
+        }
+    }
+
+    static boolean isSecure(String scheme) {
+        return scheme.equals("https") || scheme.equals("grpcs");
+    }
+
+    @Override
+    public String getServiceId() {
+        return serviceId;
+    }
+
+    @Override
+    public String getInstanceId() {
+        return instanceId;
+    }
+
+    /** Returns the host, with brackets if it is an IPv6 address, because Spring inserts it into URIs unchanged. */
+    @Override
+    public String getHost() {
+        return LocalInstanceDescriptor.bracketed(address.host());
+    }
+
+    @Override
+    public int getPort() {
+        return address.port();
+    }
+
+    @Override
+    public boolean isSecure() {
+        return isSecure(address.scheme());
+    }
+
+    @Override
+    public String getScheme() {
+        return address.scheme();
+    }
+
+    @Override
+    public URI getUri() {
+        return URI.create(getScheme() + "://" + getHost() + ':' + getPort());
+    }
+
+    @Override
+    public Map<String, String> getMetadata() {
+        return metadata;
+    }
+}

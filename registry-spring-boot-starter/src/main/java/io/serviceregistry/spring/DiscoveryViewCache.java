@@ -1,0 +1,125 @@
+package io.serviceregistry.spring;
+
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ServiceSnapshot;
+import io.serviceregistry.client.ServiceSummary;
+import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ServicesQuery;
+import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.client.ViewQuery;
+import io.serviceregistry.client.WatchState;
+import io.serviceregistry.client.balance.PanicRule;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * Caches a live view of each service that the application calls, opened on the first lookup.
+ *
+ * <p>The first lookup waits until the view is in sync or a timeout elapses. Later ones are served from memory, even while the registry is
+ * unreachable. If a view has no data, the lookup fails, because an empty list would mean that the service has no instances.
+ *
+ * <p>Thread-safe. Only {@link #names} blocks.
+ */
+final class DiscoveryViewCache {
+
+    /** The maximum number of views. An application calls a few dozen services; more are arbitrary names, such as from gateway paths. */
+    private static final int MAX_VIEWS = 500;
+
+    private final RegistryClient client;
+    private final String namespace;
+    private final @Nullable Path cacheDirectory;
+    private final Duration firstLookupTimeout;
+    private final Map<String, CachedView> byName = new LinkedHashMap<>(16, 0.75f, true); // guarded by itself
+    private volatile List<String> names = List.of();
+
+    /** A service view, and a future that completes when its first sync has finished, failed or timed out. */
+    private record CachedView(ServiceView view, CompletableFuture<?> ready) {}
+
+    DiscoveryViewCache(RegistryClient client, ServiceRegistryProperties properties, Duration firstLookupTimeout) {
+        this.client = client;
+        this.namespace = properties.namespace();
+        this.cacheDirectory = properties.discovery().cacheDirectory();
+        this.firstLookupTimeout = firstLookupTimeout;
+    }
+
+    String namespace() {
+        return namespace;
+    }
+
+    /** Returns the healthy instances of a service. The future fails if the view has no data. */
+    CompletableFuture<List<ServiceInstance>> instances(String service) {
+        CachedView cached = viewOf(service);
+        return cached.ready().thenApply(unused -> currentInstances(cached.view()));
+    }
+
+    /** Returns the names of all services in the namespace, or the last known names if the registry is unreachable. */
+    List<String> names() {
+        try {
+            ServicesQuery query = ServicesQuery.of(namespace).withRead(ReadOptions.local());
+            names = client.allServices(query).map(ServiceSummary::service).toList();
+        } catch (UnavailableException e) {
+            if (names.isEmpty()) {
+                throw e;
+            }
+        }
+        return names;
+    }
+
+    private CachedView viewOf(String service) {
+        synchronized (byName) {
+            CachedView cached = byName.computeIfAbsent(service, this::openView);
+            if (byName.size() > MAX_VIEWS) {
+                Iterator<CachedView> eldest = byName.values().iterator();
+                eldest.next().view().close();
+                eldest.remove();
+            }
+            return cached;
+        }
+    }
+
+    private CachedView openView(String service) {
+        ServiceView view = client.view(new ViewQuery(namespace, service, "", cacheDirectory, List.of()));
+        CompletableFuture<?> ready = view.synced()
+                .handle((snapshot, failure) -> view) // each lookup reports the failure
+                .completeOnTimeout(view, firstLookupTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        return new CachedView(view, ready);
+    }
+
+    private static List<ServiceInstance> currentInstances(ServiceView view) {
+        ServiceSnapshot snapshot = view.current();
+        if (snapshot.source() == ServiceSnapshot.Source.NONE) {
+            throw new IllegalStateException(
+                    "The instances of " + view.query().service() + " are not known: " + describeFailure(view));
+        }
+        return callableInstances(snapshot);
+    }
+
+    /** Returns the instances that the client's own balancer would call. Spring's load balancers are unaware of self-preservation. */
+    static List<ServiceInstance> callableInstances(ServiceSnapshot snapshot) {
+        return PanicRule.never().select(snapshot.healthy()).instances().stream()
+                .flatMap(instance -> DiscoveredInstance.of(instance).stream())
+                .toList();
+    }
+
+    private static String describeFailure(ServiceView view) {
+        WatchState state = view.state();
+        if (state instanceof WatchState.Rejected rejected) {
+            return String.valueOf(rejected.cause().getMessage());
+        }
+        if (state.refusal().isPresent()) {
+            return String.valueOf(state.refusal().get().getMessage());
+        }
+        return state instanceof WatchState.Connecting connecting && connecting.cause() != null
+                ? "no response from the registry yet: " + connecting.cause().getMessage()
+                : "no response from the registry yet";
+    }
+}

@@ -1,0 +1,45 @@
+package io.serviceregistry.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.client.ChangeReason;
+import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.ServiceSnapshot;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.springframework.cloud.client.ServiceInstance;
+
+/** Tests which instances Spring's load balancers receive while a service is in self-preservation. */
+class DiscoveryViewCacheTest {
+    @Test
+    void prefersValidLeasesAndFallsBackToExpiredInstances() {
+        assertThat(called(instance("p1", true), instance("p2", false))).containsExactly("p2");
+        assertThat(called(instance("p1", true), instance("p2", true))).containsExactly("p1", "p2");
+    }
+
+    private static Stream<String> called(Instance... instances) {
+        return DiscoveryViewCache.callableInstances(ServiceSnapshot.fallback(List.of(instances))).stream()
+                .map(ServiceInstance::getHost);
+    }
+
+    private static Instance instance(String id, boolean held) {
+        return new Instance(
+                InstanceSpec.of("payment", id, "http://" + id + ":80"),
+                1,
+                held ? EffectiveStatus.LAPSED : EffectiveStatus.UP,
+                held,
+                true,
+                null,
+                1,
+                1,
+                0,
+                0,
+                ChangeReason.REGISTERED,
+                0,
+                0,
+                null);
+    }
+}

@@ -1,0 +1,20 @@
+package io.serviceregistry.testkit;
+
+import java.util.List;
+
+/** The environment in which the nodes of a cluster run on this machine, such as one network namespace for each. */
+public interface NodeEnvironment {
+    /** All nodes on 127.0.0.1. */
+    NodeEnvironment LOOPBACK = nodeId -> "127.0.0.1";
+
+    /** All nodes on the IPv6 loopback address. */
+    NodeEnvironment IPV6_LOOPBACK = nodeId -> "[::1]";
+
+    /** Returns the host at which clients and other nodes reach a node. */
+    String host(String nodeId);
+
+    /** Wraps a command so that it runs in the node's environment. The wrapper must exec it, to keep the process id. */
+    default List<String> command(String nodeId, List<String> command) {
+        return command;
+    }
+}
