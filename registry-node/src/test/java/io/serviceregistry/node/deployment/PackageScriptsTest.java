@@ -51,7 +51,7 @@ class PackageScriptsTest {
             cp -r "$PACKAGES/../." cluster-config
             echo 'build_distribution() { :; }' >.mvn/distribution.sh
             echo '<version>1</version>' >pom.xml
-            touch README.md SECURITY.md LICENSE NOTICE registry-{node,cli}/target/dist/lib/registry-a-1.jar
+            touch {README,SECURITY,CONTRIBUTING}.md LICENSE NOTICE registry-{node,cli}/target/dist/lib/registry-a-1.jar
             cp bin/systemctl registry-node/bin/registry-node
             cp bin/systemctl registry-cli/bin/registryctl
             export SOURCE_DATE_EPOCH=1700000000
