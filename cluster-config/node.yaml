@@ -212,6 +212,7 @@ checks:
 # REGISTRY_DNS_ENABLED=true. An API with a dedicated port is served on that port only.
 
 # The Eureka API, under /eureka, /eureka/v2 and /v2. Clients pass a token as the password in their URL.
+# See docs/reference/eureka-api.md for the supported endpoints and the differences from Eureka.
 eureka:
   enabled: false
   # 0 means the HTTP port. A dedicated port has the same host, TLS settings and limits. Eureka's default is 8761.
@@ -223,26 +224,7 @@ eureka:
   peers: ""
 
 # The Consul API: /v1/agent, /v1/catalog, /v1/health and /v1/status. Connect is not supported.
-#  - An instance has the id NODE/ID. NODE is the caller's address, the header X-Registry-Node, or NAME in the path
-#    prefix /_node/NAME. For an instance registered through another API, the node is its host.
-#  - The first TTL check of up to 24h becomes the lease. The cluster runs HTTP, TCP and gRPC checks, in which localhost
-#    means the caller's address.
-#  - Rejected with 400: node checks, script checks and other kinds, Body, TLSServerName, FailuresBeforeWarning,
-#    "matches" in a filter, and registrations above 64 KiB. ?near does not affect the order.
-#  - TTL and Interval are at least 1s, Timeout is at most 60s, and DeregisterCriticalServiceAfter is 1m to 7 days.
-#  - Maintenance mode maps to the status OUT_OF_SERVICE, Meta.zone to the zone, and Meta.secure=true to https.
-#    A Consul weight of 1 is a weight of 100 in the registry.
-#  - Disabling maintenance mode also clears an operator's status override of the instance if the caller has the operate
-#    permission, as all callers do without access control. Otherwise the response is still 200, and the override stays.
-#  - Weights.Warning applies in this API and in DNS. Other APIs show port 80 or 443 for a service without a Port, only
-#    tags of visible ASCII without spaces, and up to 8 KiB of Meta.
-#  - Orders and orders are two services. A query is case-insensitive only if no service has exactly that name.
-#    Permissions are always case-sensitive.
-#  - Requests for KV, sessions and events are forwarded to the bridge. Without one, reads find nothing and writes get
-#    400; both log a warning.
-#  - If access control is enforced, tokens issued by Consul are rejected. For a caller without a token, status/leader
-#    returns the node that received the request.
-#  - watch.max-watches also limits the number of waiting blocking queries.
+# See docs/reference/consul-api.md for the supported endpoints, the limits and the differences from Consul.
 consul:
   enabled: false
   # 0 means the HTTP port. Consul's default is 8500.
