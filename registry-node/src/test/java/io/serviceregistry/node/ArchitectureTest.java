@@ -264,7 +264,7 @@ class ArchitectureTest {
             .resideInAnyPackage(packages("protocol sync peer net"))
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(NODE + "core.state..")
+            .resideInAnyPackage(NODE + "core..state..", NODE + "core.kernel..")
             .orShould()
             .dependOnClassesThat()
             .haveSimpleName("WatchHub")

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.auth;
 
-import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.auth;
 
-import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.net.tls.ClientCertificateIdentity;
 import io.serviceregistry.node.time.Clock;
 import java.util.List;

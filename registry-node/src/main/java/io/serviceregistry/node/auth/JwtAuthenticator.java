@@ -8,7 +8,7 @@ import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.serviceregistry.node.config.section.JwtConfig;
-import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.time.Clock;
 import java.text.ParseException;
 import java.util.Base64;

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.auth;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
-import io.serviceregistry.node.core.access.CallerIdentity;
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.serviceregistry.node.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.net.tls.ClientCertificateIdentity;
 import java.util.Base64;
 import java.util.List;

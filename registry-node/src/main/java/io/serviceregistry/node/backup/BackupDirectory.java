@@ -1,9 +1,9 @@
 package io.serviceregistry.node.backup;
 
 import io.serviceregistry.node.backup.BackupSeries.Entry;
-import io.serviceregistry.node.codec.BackupFile;
-import io.serviceregistry.node.codec.BackupMetadata;
-import io.serviceregistry.node.codec.PeriodicFsyncStream;
+import io.serviceregistry.node.codec.file.BackupFile;
+import io.serviceregistry.node.codec.file.BackupMetadata;
+import io.serviceregistry.node.codec.file.PeriodicFsyncStream;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

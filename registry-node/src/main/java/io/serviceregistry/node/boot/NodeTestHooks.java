@@ -4,7 +4,7 @@ import io.serviceregistry.checks.AddressFilter;
 import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RaftSettings;

@@ -3,7 +3,7 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.backup.BackupDirectory;
 import io.serviceregistry.node.backup.BackupScheduler;
 import io.serviceregistry.node.backup.BackupSeries;
-import io.serviceregistry.node.codec.BackupMetadata;
+import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.view.CatalogView;

@@ -1,15 +1,15 @@
 package io.serviceregistry.node.codec;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
-import io.serviceregistry.node.core.access.AccessRule;
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.access.CallerIdentity;
 import io.serviceregistry.node.core.access.Grant;
-import io.serviceregistry.node.core.command.RevokeGrant;
-import io.serviceregistry.node.core.command.SetClosed;
-import io.serviceregistry.node.core.command.SetGrant;
-import io.serviceregistry.node.core.model.HistoryRecord;
-import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.proto.log.v1.AccessRecord;
 import io.serviceregistry.proto.log.v1.DeedRecord;
 import io.serviceregistry.proto.log.v1.GrantRecord;

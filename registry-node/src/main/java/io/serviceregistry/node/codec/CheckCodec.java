@@ -1,11 +1,11 @@
 package io.serviceregistry.node.codec;
 
 import com.google.protobuf.Message;
-import io.serviceregistry.node.core.command.RemoveCritical;
-import io.serviceregistry.node.core.command.ReportCheck;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.HealthCheck;
-import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.command.RemoveCritical;
+import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import java.util.ArrayList;
 import java.util.List;
 

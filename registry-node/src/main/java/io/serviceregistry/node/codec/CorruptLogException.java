@@ -13,7 +13,7 @@ public class CorruptLogException extends RuntimeException {
         this(message, null);
     }
 
-    CorruptLogException(String message, @Nullable Throwable cause) {
+    public CorruptLogException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 

@@ -9,16 +9,16 @@ import org.jspecify.annotations.Nullable;
 public final class CorruptSnapshotException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    CorruptSnapshotException(String message) {
+    public CorruptSnapshotException(String message) {
         this(message, null);
     }
 
-    CorruptSnapshotException(String message, @Nullable Throwable cause) {
+    public CorruptSnapshotException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 
     /** Returns an exception with the given location prefixed to the message. */
-    CorruptSnapshotException withContext(String where) {
+    public CorruptSnapshotException withContext(String where) {
         return new CorruptSnapshotException(where + ": " + getMessage(), this);
     }
 }

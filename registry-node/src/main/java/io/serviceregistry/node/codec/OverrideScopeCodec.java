@@ -1,9 +1,9 @@
 package io.serviceregistry.node.codec;
 
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.ZoneKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.ZoneKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.proto.log.v1.WideScope;
 
 /**

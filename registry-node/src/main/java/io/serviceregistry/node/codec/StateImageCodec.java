@@ -4,20 +4,21 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
-import io.serviceregistry.node.core.model.HistoryRecord;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.StatusOverride;
-import io.serviceregistry.node.core.state.ClientSession;
-import io.serviceregistry.node.core.state.CompletedRequest;
-import io.serviceregistry.node.core.state.DigestComparison;
-import io.serviceregistry.node.core.state.PreservedService;
-import io.serviceregistry.node.core.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.state.PreservedService;
+import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.cluster.state.DigestComparison;
+import io.serviceregistry.node.core.kernel.ClientSession;
+import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.state.RegistryState;
-import io.serviceregistry.node.core.state.ReplacedLease;
-import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.SnapshotEnd;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
@@ -100,7 +101,7 @@ public final class StateImageCodec {
     }
 
     /** Like {@link #read}, but returns a state machine that continues from the image. */
-    static RegistryState readState(InputStream in, String expectedClusterId) throws IOException {
+    public static RegistryState readState(InputStream in, String expectedClusterId) throws IOException {
         CodedInputStream coded = CodedInputStream.newInstance(in, BUFFER_BYTES);
         StateImageReader reader = new StateImageReader(expectedClusterId);
         try {

@@ -27,7 +27,7 @@ import io.serviceregistry.node.config.section.WatchConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.TrustedProxies;
-import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.consistency;
 
-import io.serviceregistry.node.core.model.DigestReport;
+import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.replication.PeerTransport;
 import java.time.Duration;
 import java.util.ArrayList;

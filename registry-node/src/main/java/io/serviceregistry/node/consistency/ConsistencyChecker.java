@@ -1,7 +1,7 @@
 package io.serviceregistry.node.consistency;
 
+import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.CompareStates;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.PeerTransport;

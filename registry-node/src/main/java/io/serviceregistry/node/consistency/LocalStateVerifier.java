@@ -1,7 +1,7 @@
 package io.serviceregistry.node.consistency;
 
-import io.serviceregistry.node.core.state.DigestComparison;
-import io.serviceregistry.node.core.state.NodeDigestStatus;
+import io.serviceregistry.node.core.cluster.state.DigestComparison;
+import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.replication.StateVerifier;
 import java.util.Optional;

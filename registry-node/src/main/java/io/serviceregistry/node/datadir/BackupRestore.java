@@ -1,8 +1,8 @@
 package io.serviceregistry.node.datadir;
 
-import io.serviceregistry.node.codec.BackupContents;
-import io.serviceregistry.node.codec.BackupFile;
 import io.serviceregistry.node.codec.CorruptSnapshotException;
+import io.serviceregistry.node.codec.file.BackupContents;
+import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.core.state.BackupRestorer;
 import io.serviceregistry.node.core.state.StateImage;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.datadir;
 
-import io.serviceregistry.node.codec.BackupContents;
+import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;

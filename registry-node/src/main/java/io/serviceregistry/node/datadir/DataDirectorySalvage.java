@@ -1,10 +1,10 @@
 package io.serviceregistry.node.datadir;
 
-import io.serviceregistry.node.codec.BackupFile;
-import io.serviceregistry.node.codec.BackupMetadata;
 import io.serviceregistry.node.codec.UnknownCommandException;
+import io.serviceregistry.node.codec.file.BackupFile;
+import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.fault.ExitCode;

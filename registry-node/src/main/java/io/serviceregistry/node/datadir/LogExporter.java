@@ -1,6 +1,6 @@
 package io.serviceregistry.node.datadir;
 
-import io.serviceregistry.node.codec.LogExportWriter;
+import io.serviceregistry.node.codec.file.LogExportWriter;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;

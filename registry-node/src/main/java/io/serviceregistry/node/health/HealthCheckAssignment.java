@@ -1,6 +1,6 @@
 package io.serviceregistry.node.health;
 
-import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.health;
 
-import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.health;
 
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.health;
 
 import io.serviceregistry.checks.ProbeResult;
-import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

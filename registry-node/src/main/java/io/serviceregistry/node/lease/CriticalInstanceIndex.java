@@ -1,8 +1,8 @@
 package io.serviceregistry.node.lease;
 
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.serviceregistry.node.lease;
 
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.command.RemoveCritical;
+import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.RemoveCritical;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.HealthCheck;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.state.Service;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package io.serviceregistry.node.lease;
 
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.state.PreservedService;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.ExpireLeases;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.state.PreservedService;
+import io.serviceregistry.node.core.lease.ExpireLeases;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.serviceregistry.node.lease;
 import io.serviceregistry.node.core.command.CommandOutcome.Renewed;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.NotProposedException.Reason;
 import io.serviceregistry.node.replication.WritePriority;

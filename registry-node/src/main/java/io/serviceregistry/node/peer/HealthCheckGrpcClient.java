@@ -2,7 +2,7 @@ package io.serviceregistry.node.peer;
 
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.health.CheckerStatus;
 import io.serviceregistry.node.health.HealthCheckPeers;
 import io.serviceregistry.node.net.tls.NodeTls;

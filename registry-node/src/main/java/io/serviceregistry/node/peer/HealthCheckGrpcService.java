@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.health.HealthCheckCoordinator;
 import io.serviceregistry.proto.peer.v1.CheckerServiceGrpc;
 import io.serviceregistry.proto.peer.v1.PulseRequest;

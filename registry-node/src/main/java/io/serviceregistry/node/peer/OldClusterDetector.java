@@ -1,7 +1,7 @@
 package io.serviceregistry.node.peer;
 
 import io.grpc.Status;
-import io.serviceregistry.node.codec.BackupContents;
+import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.membership.MembershipInfo;

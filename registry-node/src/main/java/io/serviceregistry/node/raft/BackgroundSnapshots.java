@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.codec.SnapshotFile;
+import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;

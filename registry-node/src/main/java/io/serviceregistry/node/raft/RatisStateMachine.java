@@ -1,8 +1,8 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.codec.CommittedEntryReader;
-import io.serviceregistry.node.codec.SnapshotFile;
 import io.serviceregistry.node.codec.UnknownCommandException;
+import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.replica;
 
+import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.SetClosed;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import java.util.List;

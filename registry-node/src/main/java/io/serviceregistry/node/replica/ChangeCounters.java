@@ -1,8 +1,8 @@
 package io.serviceregistry.node.replica;
 
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
-import io.serviceregistry.node.core.model.ChangeReason;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;

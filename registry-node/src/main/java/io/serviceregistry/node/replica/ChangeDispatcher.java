@@ -1,8 +1,8 @@
 package io.serviceregistry.node.replica;
 
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.CriticalInstanceRemover;
 import io.serviceregistry.node.lease.LeaseExpirer;

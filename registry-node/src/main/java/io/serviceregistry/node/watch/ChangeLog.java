@@ -1,7 +1,7 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

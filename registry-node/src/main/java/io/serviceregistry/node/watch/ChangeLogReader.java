@@ -1,10 +1,10 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.HealthCheck;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.state.Service;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.EffectiveStatus;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.SortedSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

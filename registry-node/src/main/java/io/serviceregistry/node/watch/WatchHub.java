@@ -1,7 +1,7 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.watch;
 
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.watch.WatchMessage.Bookmark;
 import io.serviceregistry.node.watch.WatchMessage.Changes;

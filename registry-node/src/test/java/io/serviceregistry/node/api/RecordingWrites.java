@@ -5,7 +5,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ViewPublisher;

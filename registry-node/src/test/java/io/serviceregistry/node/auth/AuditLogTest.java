@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.node.config.section.AuditConfig;
-import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.io.IOException;

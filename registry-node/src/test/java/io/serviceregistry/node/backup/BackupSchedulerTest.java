@@ -2,8 +2,8 @@ package io.serviceregistry.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.codec.BackupFile;
-import io.serviceregistry.node.codec.BackupMetadata;
+import io.serviceregistry.node.codec.file.BackupFile;
+import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.section.BackupConfig;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.ManualClock;

@@ -6,9 +6,9 @@ import static io.serviceregistry.node.testkit.AuthFixtures.token;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.access.CallerIdentity;
-import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.testkit.PortAllocator;

@@ -7,7 +7,7 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.ConfigException;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.datadir.BackupRestore;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.protocol.http.HttpServer;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.TextFormat;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.Released;
 import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;

@@ -10,8 +10,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.api.cluster.ViewFreshness;
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.Consistency;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.boot.NodeProcessRunner.ExitResult;
-import io.serviceregistry.node.codec.BackupFile;
-import io.serviceregistry.node.codec.BackupMetadata;
+import io.serviceregistry.node.codec.file.BackupFile;
+import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.state.RegistryState;

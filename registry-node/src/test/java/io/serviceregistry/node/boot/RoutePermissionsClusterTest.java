@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.protocol.consul.ConsulPermissionTable;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.RequiredPermission;

@@ -3,7 +3,7 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.codec.BackupFile;
+import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.metrics.MetricSamples;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.serviceregistry.node.boot;
 
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.command.CommandResult;
-import io.serviceregistry.node.core.command.ExpireLeases;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.lease.ExpireLeases;
+import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.ViewPublisher;
 import java.util.ArrayList;

@@ -1,40 +1,40 @@
 package io.serviceregistry.node.codec;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
-import io.serviceregistry.node.core.access.AccessRule;
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.ZoneKey;
+import io.serviceregistry.node.core.catalog.state.PreservedService;
+import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.cluster.state.DigestComparison;
+import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.HealthCheck;
-import io.serviceregistry.node.core.model.HistoryRecord;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceOrigin;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.ProbeSpec;
-import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.StatusOverride;
-import io.serviceregistry.node.core.model.ZoneKey;
-import io.serviceregistry.node.core.state.ClientSession;
-import io.serviceregistry.node.core.state.CompletedRequest;
-import io.serviceregistry.node.core.state.DigestComparison;
-import io.serviceregistry.node.core.state.NodeDigestStatus;
-import io.serviceregistry.node.core.state.PersistentIdMap;
-import io.serviceregistry.node.core.state.PreservedService;
-import io.serviceregistry.node.core.state.RecentExpiry;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.ClientSession;
+import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.state.ReplacedLease;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.state.RegistryState;
-import io.serviceregistry.node.core.state.ReplacedLease;
-import io.serviceregistry.node.core.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.util.ArrayList;
@@ -48,7 +48,7 @@ import org.pcollections.TreePMap;
  * State images for codec tests. They are built directly rather than by applying commands, so that the golden files depend only on the
  * format.
  */
-final class SampleStateImages {
+public final class SampleStateImages {
     /** Rejection reasons that cannot be stored in a state below feature level 2. */
     private static final Set<RejectionReason> SINCE_WIDE_OVERRIDES =
             EnumSet.of(RejectionReason.TOO_MANY_OVERRIDES, RejectionReason.FEATURE_LEVEL_TOO_LOW);
@@ -56,12 +56,12 @@ final class SampleStateImages {
     private SampleStateImages() {}
 
     /** Returns the state before the first log entry. */
-    static StateImage empty() {
+    public static StateImage empty() {
         return new RegistryState(StateImage.empty()).image();
     }
 
     /** Returns a state with one instance and its lease. */
-    static StateImage small() {
+    public static StateImage small() {
         Contents contents = new Contents(new StateImage.Scalars(
                 3, 99, 1, 1_500, 2, 5_000, 3, 400, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0));
         InstanceSpec spec = spec(InstanceKey.of("default", "payments", "i-1"), DeclaredStatus.UP);
@@ -71,7 +71,7 @@ final class SampleStateImages {
     }
 
     /** Returns a state with every record type, field, reason and outcome of the first feature level. */
-    static StateImage withEverything() {
+    public static StateImage withEverything() {
         return withEverything(FeatureLevel.FIRST);
     }
 

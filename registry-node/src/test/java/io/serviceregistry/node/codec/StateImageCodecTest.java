@@ -3,9 +3,9 @@ package io.serviceregistry.node.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.state.PersistentIdMap;
-import io.serviceregistry.node.core.state.Service;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import io.serviceregistry.proto.log.v1.SnapshotRecord.RecordCase;

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.codec;
 
+import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

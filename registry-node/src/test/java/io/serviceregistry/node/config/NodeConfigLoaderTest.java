@@ -11,7 +11,7 @@ import io.serviceregistry.node.config.section.LoggingConfig;
 import io.serviceregistry.node.config.section.RaftConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -2,11 +2,11 @@ package io.serviceregistry.node.consistency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.cluster.CompareStates;
+import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.CompareStates;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.model.DigestReport;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;

@@ -3,8 +3,8 @@ package io.serviceregistry.node.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.codec.BackupFile;
-import io.serviceregistry.node.codec.BackupMetadata;
+import io.serviceregistry.node.codec.file.BackupFile;
+import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.core.command.LogEntryHeader;

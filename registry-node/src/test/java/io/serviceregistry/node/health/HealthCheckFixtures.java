@@ -1,6 +1,6 @@
 package io.serviceregistry.node.health;
 
-import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.util.List;
 import java.util.TreeMap;

@@ -3,11 +3,11 @@ package io.serviceregistry.node.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.command.RaiseFeatureLevel;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.HealthCheck;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;

@@ -1,23 +1,23 @@
 package io.serviceregistry.node.lease;
 
-import static io.serviceregistry.node.core.model.CheckStatus.CRITICAL;
-import static io.serviceregistry.node.core.model.CheckStatus.PASSING;
+import static io.serviceregistry.node.core.catalog.CheckStatus.CRITICAL;
+import static io.serviceregistry.node.core.catalog.CheckStatus.PASSING;
 import static io.serviceregistry.node.testkit.Fixtures.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.command.BeginTerm;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.RaiseFeatureLevel;
-import io.serviceregistry.node.core.command.ReleaseHold;
-import io.serviceregistry.node.core.command.RemoveCritical;
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.HealthCheck;
-import io.serviceregistry.node.core.model.HistoryRecord;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;

@@ -2,11 +2,11 @@ package io.serviceregistry.node.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.command.EndDue;
-import io.serviceregistry.node.core.command.SetOverride;
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.OverrideScope;
 import io.serviceregistry.node.testkit.ManualReplicator;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.ExpireLeases;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.raft.storage.AcknowledgedIndexMark;
 import io.serviceregistry.node.raft.storage.RaftPaths;
 import io.serviceregistry.node.replication.NoQuorumException;

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.core.command.RegisterInstance;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.time.Duration;

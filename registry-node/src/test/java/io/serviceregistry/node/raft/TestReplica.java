@@ -1,8 +1,8 @@
 package io.serviceregistry.node.raft;
 
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.RegisterInstance;
-import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.EventLoopLookup;

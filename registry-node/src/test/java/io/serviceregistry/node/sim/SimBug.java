@@ -1,20 +1,20 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.boot.StaleTermReplicator;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
-import io.serviceregistry.node.core.command.DeregisterInstance;
-import io.serviceregistry.node.core.command.ExpireLeases;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.RegisterInstance;
-import io.serviceregistry.node.core.command.RenewLeases;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.command.UpdateInstance;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.lease.ExpireLeases;
+import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;

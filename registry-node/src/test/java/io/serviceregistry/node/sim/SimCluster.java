@@ -1,6 +1,6 @@
 package io.serviceregistry.node.sim;
 
-import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.replication.write.WriteConfig;
 import io.serviceregistry.node.replication.write.WriteQueueLimits;
 import java.time.Duration;

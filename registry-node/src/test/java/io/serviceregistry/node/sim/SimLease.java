@@ -1,6 +1,6 @@
 package io.serviceregistry.node.sim;
 
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 
 /** The state of one lease as tracked by the simulation's invariant checker. */
 final class SimLease {

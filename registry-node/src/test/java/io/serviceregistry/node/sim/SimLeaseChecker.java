@@ -1,17 +1,17 @@
 package io.serviceregistry.node.sim;
 
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
-import io.serviceregistry.node.core.command.BeginTerm;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
-import io.serviceregistry.node.core.command.DeregisterInstance;
-import io.serviceregistry.node.core.command.RegisterInstance;
-import io.serviceregistry.node.core.command.RenewLeases;
-import io.serviceregistry.node.core.command.UpdateInstance;
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.lease.BeginTerm;
+import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.HashMap;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.serviceregistry.node.sim;
 
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
-import io.serviceregistry.node.core.command.DeregisterInstance;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.RegisterInstance;
-import io.serviceregistry.node.core.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.command.UpdateInstance;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.replication.WritePriority;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.serviceregistry.node.codec.LogEntryCodec;
 import io.serviceregistry.node.consistency.LocalStateVerifier;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.sim;
 
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.replication.PeerFeatureLevels;
 import io.serviceregistry.node.replication.PeerTransport;
 import java.time.Duration;

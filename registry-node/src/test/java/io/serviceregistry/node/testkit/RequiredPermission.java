@@ -1,8 +1,8 @@
 package io.serviceregistry.node.testkit;
 
-import io.serviceregistry.node.core.access.AccessRule;
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

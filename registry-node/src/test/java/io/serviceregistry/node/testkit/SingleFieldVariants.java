@@ -1,6 +1,6 @@
 package io.serviceregistry.node.testkit;
 
-import io.serviceregistry.node.core.state.PersistentIdMap;
+import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;

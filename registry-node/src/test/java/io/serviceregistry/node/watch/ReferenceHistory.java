@@ -1,9 +1,9 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.change.InstanceChange;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.serviceregistry.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.watch.WatchMessage.Bookmark;
 import io.serviceregistry.node.watch.WatchMessage.Changes;
 import io.serviceregistry.node.watch.WatchMessage.Resync;

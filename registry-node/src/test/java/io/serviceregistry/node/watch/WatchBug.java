@@ -1,7 +1,7 @@
 package io.serviceregistry.node.watch;
 
+import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.core.model.ChangeReason;
 import io.serviceregistry.node.watch.WatchMessage.Bookmark;
 import io.serviceregistry.node.watch.WatchMessage.Changes;
 import io.serviceregistry.node.watch.WatchMessage.Resync;

@@ -2,9 +2,9 @@ package io.serviceregistry.node.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.model.EffectiveStatus;
-import io.serviceregistry.node.core.model.InstanceView;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;

@@ -2,12 +2,12 @@ package io.serviceregistry.node.api.cluster;
 
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.RevokeGrant;
-import io.serviceregistry.node.core.command.SetClosed;
-import io.serviceregistry.node.core.command.SetGrant;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.api.error;
 
 import io.serviceregistry.node.auth.TokenFormat;
-import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 
 /** Thrown if a caller is not authenticated or lacks a permission. The request had no effect. */
 public final class AuthorizationException extends RuntimeException {

@@ -11,7 +11,7 @@ import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.ReadBarrier;

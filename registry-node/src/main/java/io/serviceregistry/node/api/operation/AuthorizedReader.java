@@ -6,7 +6,7 @@ import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.concurrent.CompletableFuture;
 
 /** Provides catalog views to API operations, enforcing admission, read consistency and permissions. Thread-safe and non-blocking. */

@@ -2,7 +2,7 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
 import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 
 /**
  * A query for the instances of a service, before validation.

@@ -6,7 +6,7 @@ import io.serviceregistry.node.api.operation.DiscoveryQuery.PreferredZone;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.SelectorParser;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.InstanceSelector;
 
 /**

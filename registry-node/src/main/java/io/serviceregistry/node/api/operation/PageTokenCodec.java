@@ -2,7 +2,7 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

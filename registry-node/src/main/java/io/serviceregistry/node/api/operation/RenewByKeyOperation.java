@@ -5,7 +5,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
-import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import java.util.concurrent.CompletableFuture;
 
 /**

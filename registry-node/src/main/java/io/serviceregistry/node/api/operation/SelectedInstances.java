@@ -1,9 +1,9 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.operation.DiscoveryOperations.EmptyReason;
-import io.serviceregistry.node.core.model.EffectiveStatus;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.core.view.ServiceView;

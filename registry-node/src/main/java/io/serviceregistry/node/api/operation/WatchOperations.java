@@ -15,7 +15,7 @@ import io.serviceregistry.node.api.validation.SelectorParser;
 import io.serviceregistry.node.api.view.CallerWatchAuthorizer;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.consistency.DigestMismatch;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.InstanceSelector;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.api.request;
 
-import io.serviceregistry.node.core.model.ChangeReason;
+import io.serviceregistry.node.core.catalog.ChangeReason;
 import java.util.List;
 
 /**

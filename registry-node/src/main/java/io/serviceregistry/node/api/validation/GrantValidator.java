@@ -2,10 +2,10 @@ package io.serviceregistry.node.api.validation;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.auth.TokenFormat;
-import io.serviceregistry.node.core.access.AccessRule;
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.access.CallerIdentity;
-import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.api.validation;
 
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,9 +2,9 @@ package io.serviceregistry.node.api.validation;
 
 import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.HealthCheck;
-import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.api.validation;
 
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.HealthCheck;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.serviceregistry.node.api.view;
 
 import io.serviceregistry.node.api.validation.InstanceValidator;
-import io.serviceregistry.node.core.access.AccessVerb;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.access.RequiredPermission;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;

@@ -2,10 +2,10 @@ package io.serviceregistry.node.api.view;
 
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.core.access.AccessScope;
-import io.serviceregistry.node.core.access.AccessVerb;
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.access.RequiredPermission;
+import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.watch.WatchAuthorizer;
 import io.serviceregistry.node.watch.WatchFilter;

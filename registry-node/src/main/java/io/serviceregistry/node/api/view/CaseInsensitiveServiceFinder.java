@@ -1,6 +1,6 @@
 package io.serviceregistry.node.api.view;
 
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.List;
 import java.util.stream.Stream;

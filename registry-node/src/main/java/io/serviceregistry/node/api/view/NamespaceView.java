@@ -1,8 +1,8 @@
 package io.serviceregistry.node.api.view;
 
-import io.serviceregistry.node.core.change.InstanceChange;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.watch.WatchHistory;
 import io.serviceregistry.node.watch.WatchHistory.HistoryItem;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.api.view;
 
-import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.core.access;
 
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.access;
 
-import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.permission.AccessRule;
 import java.util.List;
 
 /**

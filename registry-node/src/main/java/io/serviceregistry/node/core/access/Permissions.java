@@ -1,6 +1,11 @@
 package io.serviceregistry.node.core.access;
 
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.change;
 
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import java.util.List;
 
 /** All instance changes made by one command, which share one revision. Sorted by instance key; empty if only permissions changed. */

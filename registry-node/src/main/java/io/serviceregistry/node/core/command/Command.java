@@ -1,35 +1,33 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.RequiredPermission;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.catalog.command.RemoveCritical;
+import io.serviceregistry.node.core.catalog.command.ReportCheck;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
+import io.serviceregistry.node.core.cluster.AdoptSettings;
+import io.serviceregistry.node.core.cluster.CompareStates;
+import io.serviceregistry.node.core.cluster.FoundCluster;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.lease.BeginTerm;
+import io.serviceregistry.node.core.lease.ExpireLeases;
+import io.serviceregistry.node.core.lease.RenewLeases;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine command in the Raft log. A command's fingerprint distinguishes a retry from a different request that reuses the request
  * id. Class names match the log schema and appear in the golden files.
  */
-public sealed interface Command extends Fingerprint.Part
-        permits RegisterInstance,
-                RenewLeases,
-                UpdateInstance,
-                DeregisterInstance,
-                ExpireLeases,
-                BeginTerm,
-                AdoptSettings,
-                SetOverride,
-                ClearOverride,
-                ReleaseHold,
-                EndDue,
-                Barrier,
-                CompareStates,
-                RaiseFeatureLevel,
-                FoundCluster,
-                SetGrant,
-                RevokeGrant,
-                SetClosed,
-                ReportCheck,
-                RemoveCritical {
+public interface Command extends Fingerprint.Part {
     /** Returns the feature level that this command requires. Below that level it is rejected, because some member may not support it. */
     default int requiredLevel() {
         return FeatureLevel.FIRST;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.List;
 
 /** The outcome of applying a command, identical on every node. A rejection is returned as a value, not thrown. */

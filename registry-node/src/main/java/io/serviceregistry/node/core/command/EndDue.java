@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.common.Fingerprint;
 
 /**
  * Removes the status overrides, self-preservation periods and grants that have expired. Does not expire leases.

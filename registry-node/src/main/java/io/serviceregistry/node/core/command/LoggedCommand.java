@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.command;
 
-import io.serviceregistry.node.core.access.CallerIdentity;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**

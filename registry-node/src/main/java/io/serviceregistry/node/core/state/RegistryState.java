@@ -1,6 +1,13 @@
 package io.serviceregistry.node.core.state;
 
+import io.serviceregistry.node.core.access.state.GrantTable;
+import io.serviceregistry.node.core.catalog.state.CommandExecution;
+import io.serviceregistry.node.core.catalog.state.HistoryTable;
+import io.serviceregistry.node.core.catalog.state.InstanceCatalog;
+import io.serviceregistry.node.core.catalog.state.OverrideTable;
+import io.serviceregistry.node.core.catalog.state.SelfPreservation;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
@@ -8,9 +15,12 @@ import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.Fingerprint;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.IdempotencyTable;
+import io.serviceregistry.node.core.lease.state.LeaseTable;
 import org.jspecify.annotations.Nullable;
 
 /**

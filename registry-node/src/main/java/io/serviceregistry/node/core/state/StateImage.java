@@ -1,13 +1,21 @@
 package io.serviceregistry.node.core.state;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.HistoryRecord;
-import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.state.PreservedService;
+import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.cluster.state.DigestComparison;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.ClientSession;
+import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import org.pcollections.TreePMap;
 
 /**

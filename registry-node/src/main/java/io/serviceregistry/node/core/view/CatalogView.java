@@ -1,13 +1,13 @@
 package io.serviceregistry.node.core.view;
 
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.state.PersistentIdMap;
-import io.serviceregistry.node.core.state.Service;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
 import java.util.Comparator;

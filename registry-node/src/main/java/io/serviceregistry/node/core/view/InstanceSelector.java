@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.view;
 
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package io.serviceregistry.node.core.view;
 
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.StatusOverride;
-import io.serviceregistry.node.core.state.RecentExpiry;
-import io.serviceregistry.node.core.state.Service;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
 import java.util.Collection;

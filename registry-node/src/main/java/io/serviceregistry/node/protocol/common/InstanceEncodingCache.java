@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.common;
 
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import java.lang.ref.SoftReference;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;

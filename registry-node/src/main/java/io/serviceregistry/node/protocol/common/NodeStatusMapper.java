@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.common;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.proto.v1.AccessMode;
 import io.serviceregistry.proto.v1.NodeRole;

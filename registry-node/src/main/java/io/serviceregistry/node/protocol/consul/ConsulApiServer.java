@@ -5,7 +5,7 @@ import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.section.ConsulConfig;
-import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;

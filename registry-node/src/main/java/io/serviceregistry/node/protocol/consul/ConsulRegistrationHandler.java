@@ -6,7 +6,7 @@ import io.serviceregistry.node.api.validation.UnvalidatedInstance;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.TrustedProxies;
-import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;

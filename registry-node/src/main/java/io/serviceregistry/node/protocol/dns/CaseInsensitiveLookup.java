@@ -1,7 +1,7 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.core.access.RequiredPermission;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.SrvTarget;

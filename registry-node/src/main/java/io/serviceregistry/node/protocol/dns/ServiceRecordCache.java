@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.config.section.DnsConfig;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.config.section.DnsConfig;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.ServiceView;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.DnsRecordType;

@@ -2,11 +2,11 @@ package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.access.RequiredPermission;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.function.Predicate;
 
 /**

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.node.api.view.NamespaceView;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import java.util.ArrayList;

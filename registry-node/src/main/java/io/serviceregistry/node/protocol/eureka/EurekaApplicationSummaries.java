@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.eureka;
 
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.LruCache;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.serviceregistry.node.protocol.eureka;
 
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.Lease;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.lease.Lease;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -8,8 +8,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.api.error.AuthorizationException;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.node.api.view.NamespaceView;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.eureka.EurekaApplicationSummaries.Summary;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;

@@ -8,7 +8,7 @@ import io.serviceregistry.node.api.operation.DiscoveryQuery.PageRequest;
 import io.serviceregistry.node.api.operation.DiscoveryQuery.PreferredZone;
 import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.request.ReadParameters.Level;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.simple;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
-import io.serviceregistry.node.core.model.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import java.util.regex.Pattern;
 
 /**

@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.simple;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.UnvalidatedInstance;
-import io.serviceregistry.node.core.model.Endpoint;
+import io.serviceregistry.node.core.catalog.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

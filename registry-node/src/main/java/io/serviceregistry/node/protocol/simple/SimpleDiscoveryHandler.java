@@ -18,7 +18,7 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations.ServicesResult;
 import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;

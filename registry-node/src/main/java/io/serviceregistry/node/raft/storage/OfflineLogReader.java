@@ -1,7 +1,7 @@
 package io.serviceregistry.node.raft.storage;
 
-import io.serviceregistry.node.codec.LogExportWriter;
-import io.serviceregistry.node.codec.SnapshotFile;
+import io.serviceregistry.node.codec.file.LogExportWriter;
+import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.raft.storage.LogSegmentFiles.Segment;
 import java.io.IOException;

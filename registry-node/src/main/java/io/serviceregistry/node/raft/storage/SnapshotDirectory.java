@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft.storage;
 
-import io.serviceregistry.node.codec.SnapshotFile;
+import io.serviceregistry.node.codec.file.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

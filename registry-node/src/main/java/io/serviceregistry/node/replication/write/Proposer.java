@@ -1,11 +1,11 @@
 package io.serviceregistry.node.replication.write;
 
-import io.serviceregistry.node.core.command.AdoptSettings;
-import io.serviceregistry.node.core.command.BeginTerm;
+import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ConsensusView;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.replication.write;
 
-import io.serviceregistry.node.core.model.ClusterSettings;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import java.time.Duration;
 
 /**

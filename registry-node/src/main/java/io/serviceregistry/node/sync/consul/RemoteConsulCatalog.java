@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.protocol.consul.ConsulCatalogQueries;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.sync.eureka;
 
-import io.serviceregistry.node.core.model.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import java.util.Collection;

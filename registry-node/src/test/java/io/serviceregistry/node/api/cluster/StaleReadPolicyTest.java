@@ -2,15 +2,15 @@ package io.serviceregistry.node.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.access.AccessRule;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.RevokeGrant;
-import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
-import io.serviceregistry.node.core.command.RenewLeases;
+import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.ViewPublisher;

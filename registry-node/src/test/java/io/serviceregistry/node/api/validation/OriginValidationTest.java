@@ -3,8 +3,8 @@ package io.serviceregistry.node.api.validation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.core.command.UpdateInstance;
-import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.testkit.Fixtures;
 import org.junit.jupiter.api.Test;
 

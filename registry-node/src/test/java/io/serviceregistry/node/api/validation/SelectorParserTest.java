@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.view.InstanceSelector;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.util.List;

@@ -5,7 +5,11 @@ import static io.serviceregistry.node.testkit.AuthFixtures.grant;
 import static io.serviceregistry.node.testkit.AuthFixtures.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.testkit.SeededProperty;
 import java.util.List;
 import java.util.Set;

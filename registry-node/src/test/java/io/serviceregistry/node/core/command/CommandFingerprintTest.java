@@ -9,20 +9,38 @@ import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static io.serviceregistry.node.testkit.Fixtures.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.command.RegisterInstance.Condition;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.DigestReport;
-import io.serviceregistry.node.core.model.Fingerprint;
-import io.serviceregistry.node.core.model.InstanceOrigin;
-import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.catalog.command.RemoveCritical;
+import io.serviceregistry.node.core.catalog.command.ReportCheck;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
+import io.serviceregistry.node.core.cluster.AdoptSettings;
+import io.serviceregistry.node.core.cluster.CompareStates;
+import io.serviceregistry.node.core.cluster.DigestReport;
+import io.serviceregistry.node.core.cluster.FoundCluster;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.lease.BeginTerm;
+import io.serviceregistry.node.core.lease.ExpireLeases;
+import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.RenewLeases;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.CommandTypes;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -87,7 +105,8 @@ class CommandFingerprintTest {
 
     @Test
     void coversEveryCommandType() {
-        assertThat(Arrays.asList(Command.class.getPermittedSubclasses()))
+        assertThat(CommandTypes.ALL)
+                .contains(RenewLeases.class)
                 .allMatch(type -> type == RenewLeases.class || COMMANDS.stream().anyMatch(type::isInstance));
     }
 

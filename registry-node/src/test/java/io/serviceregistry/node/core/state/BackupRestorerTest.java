@@ -2,16 +2,17 @@ package io.serviceregistry.node.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.RandomLog;
 import io.serviceregistry.node.testkit.StateInvariants;

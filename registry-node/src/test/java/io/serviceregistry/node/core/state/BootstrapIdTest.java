@@ -2,11 +2,11 @@ package io.serviceregistry.node.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.cluster.FoundCluster;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.CommandOutcome;
-import io.serviceregistry.node.core.command.FoundCluster;
-import io.serviceregistry.node.core.command.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.Test;
 

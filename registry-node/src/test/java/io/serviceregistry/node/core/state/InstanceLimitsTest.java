@@ -4,11 +4,11 @@ import static io.serviceregistry.node.testkit.Fixtures.deregister;
 import static io.serviceregistry.node.testkit.Fixtures.register;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.command.AdoptSettings;
+import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.Test;
 

@@ -3,9 +3,9 @@ package io.serviceregistry.node.core.state;
 import static io.serviceregistry.node.testkit.Fixtures.updateWeight;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.Lease;
-import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

@@ -9,12 +9,12 @@ import static io.serviceregistry.node.testkit.Fixtures.service;
 import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.command.RaiseFeatureLevel;
-import io.serviceregistry.node.core.command.ReleaseHold;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,12 @@ package io.serviceregistry.node.core.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.FeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import java.util.ArrayList;
 import java.util.EnumSet;

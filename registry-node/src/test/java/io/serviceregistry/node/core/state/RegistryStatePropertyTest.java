@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import io.serviceregistry.node.testkit.ChangeSetReplay;
 import io.serviceregistry.node.testkit.RandomLog;

@@ -3,7 +3,7 @@ package io.serviceregistry.node.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.command.LogEntryHeader;
-import io.serviceregistry.node.core.model.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;

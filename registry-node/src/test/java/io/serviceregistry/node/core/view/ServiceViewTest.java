@@ -2,14 +2,14 @@ package io.serviceregistry.node.core.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.LeaseRef;
-import io.serviceregistry.node.core.model.OverrideScope;
-import io.serviceregistry.node.core.model.ServiceKey;
-import io.serviceregistry.node.core.model.StatusOverride;
-import io.serviceregistry.node.core.state.PreservedService;
-import io.serviceregistry.node.core.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.state.PreservedService;
+import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;

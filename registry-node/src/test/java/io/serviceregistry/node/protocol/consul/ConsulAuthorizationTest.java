@@ -2,14 +2,14 @@ package io.serviceregistry.node.protocol.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.access.AccessVerb;
+import io.serviceregistry.node.core.access.RevokeGrant;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.RevokeGrant;
-import io.serviceregistry.node.core.command.SetClosed;
-import io.serviceregistry.node.core.command.SetOverride;
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.EffectiveStatus;
-import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.RequiredPermission;
 import java.util.List;

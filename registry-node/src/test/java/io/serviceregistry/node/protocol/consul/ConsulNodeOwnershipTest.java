@@ -2,8 +2,8 @@ package io.serviceregistry.node.protocol.consul;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import org.junit.jupiter.api.AutoClose;

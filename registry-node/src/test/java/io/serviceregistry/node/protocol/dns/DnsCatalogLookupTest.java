@@ -3,11 +3,11 @@ package io.serviceregistry.node.protocol.dns;
 import static io.serviceregistry.node.protocol.dns.DnsFixture.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.access.CallerIdentity;
-import io.serviceregistry.node.core.command.RaiseFeatureLevel;
-import io.serviceregistry.node.core.command.SetClosed;
-import io.serviceregistry.node.core.command.SetGrant;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.testkit.AuthFixtures;

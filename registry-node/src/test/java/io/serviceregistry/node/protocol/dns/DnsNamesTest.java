@@ -3,8 +3,8 @@ package io.serviceregistry.node.protocol.dns;
 import static io.serviceregistry.node.protocol.dns.DnsFixture.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -6,12 +6,12 @@ import static io.serviceregistry.node.protocol.dns.DnsClientCodec.withEdns;
 import static io.serviceregistry.node.protocol.dns.DnsFixture.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.command.RaiseFeatureLevel;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.protocol.dns.DnsClientCodec.Response;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.util.Arrays;

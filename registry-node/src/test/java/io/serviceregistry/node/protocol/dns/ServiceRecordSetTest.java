@@ -3,8 +3,8 @@ package io.serviceregistry.node.protocol.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.config.section.DnsConfig;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.model.DeclaredStatus;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.SeededProperty;

@@ -1,12 +1,12 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.RaiseFeatureLevel;
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.FeatureLevel;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.command.SetClosed;
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;

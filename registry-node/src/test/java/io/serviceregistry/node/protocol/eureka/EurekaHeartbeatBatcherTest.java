@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.model.Instance;
+import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.testkit.Fixtures;

@@ -14,7 +14,7 @@ import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
-import io.serviceregistry.node.core.command.UpdateInstance;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.protocol.common.NodeStatusMapper;

@@ -10,7 +10,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.serviceregistry.node.api.request.ApiAction;
-import io.serviceregistry.node.core.command.SetClosed;
+import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.testkit.RequiredPermission;
 import io.serviceregistry.node.testkit.RequiredPermission.Verdict;

@@ -2,8 +2,8 @@ package io.serviceregistry.node.protocol.simple;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.HashSet;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.codec.LogEntryCodec;
-import io.serviceregistry.node.codec.SnapshotFile;
+import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.state.RegistryState;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.codec.LogEntryCodec;
-import io.serviceregistry.node.codec.LogExportWriter;
-import io.serviceregistry.node.codec.SnapshotFile;
+import io.serviceregistry.node.codec.file.LogExportWriter;
+import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;

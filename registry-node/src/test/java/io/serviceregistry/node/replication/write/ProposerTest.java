@@ -2,18 +2,18 @@ package io.serviceregistry.node.replication.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.command.AdoptSettings;
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.command.Barrier;
-import io.serviceregistry.node.core.command.BeginTerm;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.command.RenewLeases;
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.ClusterSettings;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.lease.BeginTerm;
+import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.LeaseExpirer;

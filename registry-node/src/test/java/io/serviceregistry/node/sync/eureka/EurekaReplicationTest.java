@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.config.value.ServerUrl;
-import io.serviceregistry.node.core.command.ClearOverride;
-import io.serviceregistry.node.core.command.SetClosed;
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.OverrideScope;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.protocol.eureka.EurekaApiFixture;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;

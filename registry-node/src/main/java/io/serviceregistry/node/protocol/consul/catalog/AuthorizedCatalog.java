@@ -2,11 +2,11 @@ package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.access.AccessRule;
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.access.RequiredPermission;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;

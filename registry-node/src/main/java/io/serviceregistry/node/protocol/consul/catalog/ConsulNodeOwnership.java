@@ -2,8 +2,8 @@ package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.access.AccessVerb;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;

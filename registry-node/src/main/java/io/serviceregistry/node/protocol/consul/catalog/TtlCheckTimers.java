@@ -3,9 +3,9 @@ package io.serviceregistry.node.protocol.consul.catalog;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.serviceregistry.node.api.operation.RegistrationOperations;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.replication.ConsensusView;

@@ -7,7 +7,7 @@ import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.model.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import io.serviceregistry.node.protocol.http.ProblemMapper;

@@ -3,10 +3,10 @@ package io.serviceregistry.node.protocol.consul.model;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.HealthCheck;
-import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.util.List;

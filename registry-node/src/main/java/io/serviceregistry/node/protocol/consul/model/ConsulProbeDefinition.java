@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.consul.model;
 import io.serviceregistry.checks.HttpProbeSpec;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.core.model.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

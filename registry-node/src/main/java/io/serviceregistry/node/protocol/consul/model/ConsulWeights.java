@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.consul.model;
 
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
-import io.serviceregistry.node.core.model.CheckStatus;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 
 /**
  * The load-balancing weights of an instance in the Consul API. Consul's default weight is 1 and the registry's is 100, and a service may

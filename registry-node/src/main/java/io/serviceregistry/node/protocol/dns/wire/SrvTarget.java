@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.dns.wire;
 
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.InstanceSpec;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
 import java.util.Optional;
 

@@ -1,14 +1,14 @@
 package io.serviceregistry.node.protocol.eureka.model;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.node.core.change.InstanceChange;
-import io.serviceregistry.node.core.model.ChangeReason;
-import io.serviceregistry.node.core.model.EffectiveStatus;
-import io.serviceregistry.node.core.model.Instance;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceSpec;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.StatusOverride;
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.StatusOverride;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

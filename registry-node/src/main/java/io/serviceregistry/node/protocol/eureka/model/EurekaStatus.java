@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.eureka.model;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.core.model.DeclaredStatus;
-import io.serviceregistry.node.core.model.EffectiveStatus;
+import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.eureka.model;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.core.model.InstanceView;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.HashSet;
 import java.util.List;

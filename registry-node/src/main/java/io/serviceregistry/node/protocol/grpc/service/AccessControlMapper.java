@@ -2,11 +2,11 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.auth.MissingPermissionTracker;
-import io.serviceregistry.node.core.access.AccessRule;
-import io.serviceregistry.node.core.access.AccessVerb;
 import io.serviceregistry.node.core.access.Grant;
-import io.serviceregistry.node.core.command.SetGrant;
-import io.serviceregistry.node.core.model.HistoryRecord;
+import io.serviceregistry.node.core.access.SetGrant;
+import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.proto.v1.HistoryEntry;
 import io.serviceregistry.proto.v1.MissingRight;
 import io.serviceregistry.proto.v1.SetAccessModeRequest;

@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.common.NodeStatusMapper;
 import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.serviceregistry.node.api.operation.InstancePager.Page;
 import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.proto.door.v1.EncodedInstanceList;
 import java.lang.ref.WeakReference;

@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.serviceregistry.node.api.operation.InstanceCriteria;
 import io.serviceregistry.node.api.operation.SelectedInstances;
-import io.serviceregistry.node.core.model.ServiceKey;
+import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.ServiceView;
 import io.serviceregistry.node.protocol.common.TwoGenerationCache;

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import com.google.protobuf.ByteString;
-import io.serviceregistry.node.core.model.InstanceKey;
-import io.serviceregistry.node.core.model.InstanceView;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.common.InstanceEncodingCache;
 
 /**

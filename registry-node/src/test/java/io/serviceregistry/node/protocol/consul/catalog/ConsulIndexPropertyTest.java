@@ -2,13 +2,13 @@ package io.serviceregistry.node.protocol.consul.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
-import io.serviceregistry.node.core.command.DeregisterInstance;
-import io.serviceregistry.node.core.command.RegisterInstance;
-import io.serviceregistry.node.core.command.RegisterInstance.Condition;
-import io.serviceregistry.node.core.model.Endpoint;
-import io.serviceregistry.node.core.model.InstanceSpec;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
 import io.serviceregistry.node.testkit.SeededProperty;

@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.consul.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.model.CheckStatus;
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
 import io.serviceregistry.node.testkit.ManualClock;
 import java.time.Duration;

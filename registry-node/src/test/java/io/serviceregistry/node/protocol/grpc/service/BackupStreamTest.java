@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.serviceregistry.node.codec.BackupMetadata;
+import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.proto.v1.BackupResponse;

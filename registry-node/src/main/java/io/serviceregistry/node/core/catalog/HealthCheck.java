@@ -1,0 +1,82 @@
+package io.serviceregistry.node.core.catalog;
+
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.Fingerprint;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A named health check of an instance, with its latest result.
+ *
+ * @param probe the probe that the cluster runs, or null if the registrant reports the results
+ * @param removeAfterMillis how long the check may be critical before the instance is removed, or {@link #NEVER_REMOVE}
+ * @param sinceMillis the registry time of the last status change, set by apply; {@link #NO_TIMESTAMP} in commands, and if the change happened
+ *     below {@link FeatureLevel#PROBES}
+ */
+public record HealthCheck(
+        String name,
+        CheckStatus status,
+        String output,
+        @Nullable ProbeSpec probe,
+        long removeAfterMillis,
+        long sinceMillis)
+        implements Fingerprint.Part {
+    public static final long NEVER_REMOVE = 0;
+    public static final long NO_TIMESTAMP = 0;
+
+    /** Time allowed for a client to find a new leader and report a result: twice the usual heartbeat interval of other protocols. */
+    private static final long TIME_TO_REPORT_MILLIS = 60_000;
+
+    /** Creates a check that has no probe and never removes its instance. */
+    public HealthCheck(String name, CheckStatus status, String output) {
+        this(name, status, output, null, NEVER_REMOVE, NO_TIMESTAMP);
+    }
+
+    /** Returns a copy with a new result. The timestamp changes only if the status does. */
+    public HealthCheck withResult(CheckStatus newStatus, String newOutput, long nowMillis) {
+        return new HealthCheck(
+                name, newStatus, newOutput, probe, removeAfterMillis, newStatus == status ? sinceMillis : nowMillis);
+    }
+
+    /** Returns a copy with the given time of the last status change. */
+    public HealthCheck withSince(long timeMillis) {
+        return new HealthCheck(name, status, output, probe, removeAfterMillis, timeMillis);
+    }
+
+    /** Returns true if the given probe equals this check's probe, with or without its header values redacted. */
+    public boolean hasProbe(ProbeSpec other) {
+        return probe != null && (probe.equals(other) || probe.withoutSecrets().equals(other));
+    }
+
+    /** Returns true if the check is critical and will remove its instance unless it recovers. */
+    public boolean isPendingRemoval() {
+        return status == CheckStatus.CRITICAL && removeAfterMillis != NEVER_REMOVE;
+    }
+
+    /**
+     * Returns the registry time at which this critical check removes its instance. Re-registering restarts the delay. No result can be
+     * logged while there is no leader, so the check also gets enough time to pass after a new leader's grace period.
+     */
+    long removalTimeMillis(long registeredAtMillis, long graceUntilMillis) {
+        long fromMillis = Math.max(sinceMillis, registeredAtMillis);
+        long timeToPass = probe == null ? Math.min(removeAfterMillis, TIME_TO_REPORT_MILLIS) : probe.timeToPassMillis();
+        return Math.max(fromMillis + removeAfterMillis, Math.max(fromMillis, graceUntilMillis) + timeToPass);
+    }
+
+    /** Returns true if the check uses none of the fields added in {@link FeatureLevel#PROBES}. */
+    public boolean isBasic() {
+        return probe == null && removeAfterMillis == NEVER_REMOVE && sinceMillis == NO_TIMESTAMP;
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(name).add(status.number()).add(output);
+        if (!isBasic()) {
+            // The -1 marker is unambiguous: a check without these fields is followed by a length or a TTL, never by a
+            // negative value.
+            fingerprint.add(-1).add(removeAfterMillis).add(sinceMillis).add(probe != null);
+        }
+        if (probe != null) {
+            fingerprint.add(probe);
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.serviceregistry.node.core.catalog;
+
+import io.serviceregistry.node.core.common.ChangeStamp;
+import io.serviceregistry.node.core.common.Fingerprint;
+
+/**
+ * A registered service instance. Immutable.
+ *
+ * @param leaseId the lease of this registration
+ * @param registeredRevision the revision at which the lease was granted
+ * @param modifiedRevision the revision of the last change; an ordinary renewal is not a change
+ * @param reason the reason for the last change
+ * @param expiryCount the number of times that this lease has expired
+ * @param expiredAtMillis the registry time at which the lease expired, or {@link #NOT_EXPIRED} if it is live
+ */
+public record Instance(
+        InstanceSpec spec,
+        long leaseId,
+        long registeredRevision,
+        long modifiedRevision,
+        long registeredAtMillis,
+        long modifiedAtMillis,
+        ChangeReason reason,
+        int expiryCount,
+        long expiredAtMillis)
+        implements Fingerprint.Part {
+    public static final long NOT_EXPIRED = -1;
+    public static final long NO_REMOVAL = Long.MAX_VALUE;
+
+    /** Returns a newly registered instance. */
+    public static Instance registered(InstanceSpec spec, long leaseId, ChangeStamp at, ChangeReason reason) {
+        return new Instance(
+                spec, leaseId, at.revision(), at.revision(), at.timeMillis(), at.timeMillis(), reason, 0, NOT_EXPIRED);
+    }
+
+    public InstanceKey key() {
+        return spec.key();
+    }
+
+    /** Returns true if the lease has expired and has not been renewed since. */
+    public boolean expired() {
+        return expiredAtMillis != NOT_EXPIRED;
+    }
+
+    /** Returns true if the lease has expired and the instance's removal delay has passed. */
+    public boolean isRemovableAt(long nowMillis) {
+        return expired()
+                && spec.removeAfterMillis() != InstanceSpec.NEVER_REMOVE
+                && expiredAtMillis + spec.removeAfterMillis() <= nowMillis;
+    }
+
+    /** Returns the registry time at which a critical health check removes the instance, or {@link #NO_REMOVAL} if no removal is pending. */
+    public long criticalRemovalAtMillis(long graceUntilMillis) {
+        return spec.checks().stream()
+                .filter(HealthCheck::isPendingRemoval)
+                .mapToLong(check -> check.removalTimeMillis(registeredAtMillis, graceUntilMillis))
+                .min()
+                .orElse(NO_REMOVAL);
+    }
+
+    /** Returns a copy with the given spec. */
+    public Instance updated(InstanceSpec newSpec, ChangeStamp at) {
+        return changed(newSpec, at, ChangeReason.UPDATED, expiryCount, expiredAtMillis);
+    }
+
+    /** Returns a copy that is marked as expired. */
+    public Instance expired(ChangeStamp at) {
+        return changed(spec, at, ChangeReason.LAPSED, expiryCount + 1, at.timeMillis());
+    }
+
+    /** Returns a copy of this expired instance with its removal delay restarted, for use when self-preservation ends. */
+    public Instance preservationEnded(ChangeStamp at) {
+        return changed(spec, at, ChangeReason.HELD, expiryCount, at.timeMillis());
+    }
+
+    /** Returns a copy that is no longer marked as expired. */
+    public Instance recovered(ChangeStamp at) {
+        return changed(spec, at, ChangeReason.RECOVERED, expiryCount, NOT_EXPIRED);
+    }
+
+    /** Returns a copy with a new modified revision, to record a change of its status override or of self-preservation. */
+    public Instance touched(ChangeStamp at, ChangeReason why) {
+        return changed(spec, at, why, expiryCount, expiredAtMillis);
+    }
+
+    private Instance changed(
+            InstanceSpec newSpec, ChangeStamp at, ChangeReason why, int newExpiryCount, long newExpiredAtMillis) {
+        return new Instance(
+                newSpec,
+                leaseId,
+                registeredRevision,
+                at.revision(),
+                registeredAtMillis,
+                at.timeMillis(),
+                why,
+                newExpiryCount,
+                newExpiredAtMillis);
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint
+                .add(spec)
+                .add(leaseId)
+                .add(registeredRevision)
+                .add(modifiedRevision)
+                .add(registeredAtMillis)
+                .add(modifiedAtMillis)
+                .add(reason.number())
+                .add(expiryCount)
+                .add(expiredAtMillis);
+    }
+}

@@ -1,0 +1,217 @@
+package io.serviceregistry.node.core.catalog;
+
+import io.serviceregistry.node.core.common.Fingerprint;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The definition of an instance as supplied by its registrant, with defaults filled in. Metadata, tags and checks are sorted, so that equal
+ * specs serialize to equal bytes. Endpoints keep their order, and the first is the primary one.
+ *
+ * @param ttlMillis the lease TTL, or {@link #NO_TTL} if no renewals are expected
+ * @param removeAfterMillis the delay from lease expiry to removal, or {@link #NEVER_REMOVE} to keep an expired instance
+ */
+public record InstanceSpec(
+        InstanceKey key,
+        List<Endpoint> endpoints,
+        SortedMap<String, String> metadata,
+        List<String> tags,
+        String zone,
+        int weight,
+        DeclaredStatus status,
+        List<HealthCheck> checks,
+        long ttlMillis,
+        long removeAfterMillis,
+        InstanceOrigin origin)
+        implements Fingerprint.Part {
+    public static final long NO_TTL = 0;
+    public static final long NEVER_REMOVE = -1;
+    public static final int DEFAULT_WEIGHT = 100;
+
+    public InstanceSpec {
+        endpoints = List.copyOf(endpoints);
+        metadata = MetadataMap.copyOf(metadata);
+        tags = tags.size() < 2
+                ? List.copyOf(tags)
+                : tags.stream().sorted().distinct().toList();
+        checks = checks.size() < 2 ? List.copyOf(checks) : sorted(checks);
+        if (ttlMillis < 0) {
+            throw new IllegalArgumentException("ttlMillis: " + ttlMillis + " (expected: >= 0)");
+        }
+        if (removeAfterMillis < NEVER_REMOVE) {
+            throw new IllegalArgumentException("removeAfterMillis: " + removeAfterMillis + " (expected: >= -1)");
+        }
+    }
+
+    /** Creates a spec without protocol-specific data. */
+    public InstanceSpec(
+            InstanceKey key,
+            List<Endpoint> endpoints,
+            SortedMap<String, String> metadata,
+            List<String> tags,
+            String zone,
+            int weight,
+            DeclaredStatus status,
+            List<HealthCheck> checks,
+            long ttlMillis,
+            long removeAfterMillis) {
+        this(
+                key,
+                endpoints,
+                metadata,
+                tags,
+                zone,
+                weight,
+                status,
+                checks,
+                ttlMillis,
+                removeAfterMillis,
+                InstanceOrigin.NONE);
+    }
+
+    private static List<HealthCheck> sorted(List<HealthCheck> checks) {
+        return checks.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList();
+    }
+
+    /** Returns a builder for a spec that initially has no endpoints, no TTL and no zone. */
+    public static Builder builder(InstanceKey key) {
+        return new Builder(key);
+    }
+
+    public Builder toBuilder() {
+        return new Builder(key)
+                .endpoints(endpoints)
+                .metadata(metadata)
+                .tags(tags)
+                .zone(zone)
+                .weight(weight)
+                .status(status)
+                .checks(checks)
+                .ttlMillis(ttlMillis)
+                .removeAfterMillis(removeAfterMillis)
+                .origin(origin);
+    }
+
+    /** Returns the health check with the given name, or empty if there is none. */
+    public Optional<HealthCheck> findCheck(String name) {
+        return checks.stream().filter(check -> check.name().equals(name)).findFirst();
+    }
+
+    public InstanceSpec withStatus(DeclaredStatus newStatus) {
+        return toBuilder().status(newStatus).build();
+    }
+
+    public InstanceSpec withMetadata(SortedMap<String, String> newMetadata) {
+        return toBuilder().metadata(newMetadata).build();
+    }
+
+    public InstanceSpec withChecks(List<HealthCheck> newChecks) {
+        return toBuilder().checks(newChecks).build();
+    }
+
+    public InstanceSpec withWeight(int newWeight) {
+        return toBuilder().weight(newWeight).build();
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(key).addAll(endpoints, endpoints.size()).add(metadata.size());
+        metadata.forEach((name, value) -> fingerprint.add(name).add(value));
+        fingerprint.add(tags.size());
+        tags.forEach(fingerprint::add);
+        fingerprint
+                .add(zone)
+                .add(weight)
+                .add(status.number())
+                .addAll(checks, checks.size())
+                .add(ttlMillis)
+                .add(removeAfterMillis);
+        if (!origin.equals(InstanceOrigin.NONE)) {
+            fingerprint.add(-1).add(origin);
+        }
+    }
+
+    /**
+     * A builder of instance specs. Code that must copy every field, such as a codec, should use the constructor, so that the compiler
+     * reports a missing field.
+     */
+    public static final class Builder {
+        private InstanceKey key;
+        private List<Endpoint> endpoints = List.of();
+        private SortedMap<String, String> metadata = new TreeMap<>();
+        private List<String> tags = List.of();
+        private String zone = "";
+        private int weight = DEFAULT_WEIGHT;
+        private DeclaredStatus status = DeclaredStatus.UP;
+        private List<HealthCheck> checks = List.of();
+        private long ttlMillis = NO_TTL;
+        private long removeAfterMillis = NEVER_REMOVE;
+        private InstanceOrigin origin = InstanceOrigin.NONE;
+
+        private Builder(InstanceKey key) {
+            this.key = key;
+        }
+
+        public Builder key(InstanceKey value) {
+            key = value;
+            return this;
+        }
+
+        public Builder endpoints(List<Endpoint> value) {
+            endpoints = value;
+            return this;
+        }
+
+        public Builder metadata(SortedMap<String, String> value) {
+            metadata = value;
+            return this;
+        }
+
+        public Builder tags(List<String> value) {
+            tags = value;
+            return this;
+        }
+
+        public Builder zone(String value) {
+            zone = value;
+            return this;
+        }
+
+        public Builder weight(int value) {
+            weight = value;
+            return this;
+        }
+
+        public Builder status(DeclaredStatus value) {
+            status = value;
+            return this;
+        }
+
+        public Builder checks(List<HealthCheck> value) {
+            checks = value;
+            return this;
+        }
+
+        public Builder ttlMillis(long value) {
+            ttlMillis = value;
+            return this;
+        }
+
+        public Builder removeAfterMillis(long value) {
+            removeAfterMillis = value;
+            return this;
+        }
+
+        public Builder origin(InstanceOrigin value) {
+            origin = value;
+            return this;
+        }
+
+        public InstanceSpec build() {
+            return new InstanceSpec(
+                    key, endpoints, metadata, tags, zone, weight, status, checks, ttlMillis, removeAfterMillis, origin);
+        }
+    }
+}

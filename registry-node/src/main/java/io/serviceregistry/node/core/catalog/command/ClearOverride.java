@@ -1,0 +1,32 @@
+package io.serviceregistry.node.core.catalog.command;
+
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+
+/** Removes the status override of one scope. Overrides of other scopes that cover the same instances remain. */
+public record ClearOverride(OverrideScope scope) implements Command {
+    @Override
+    public int requiredLevel() {
+        return scope.isWide() ? FeatureLevel.WIDE_OVERRIDES : FeatureLevel.FIRST;
+    }
+
+    @Override
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(scope));
+    }
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+        return visitor.clearOverride(this);
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(9).add(scope);
+    }
+}

@@ -1,0 +1,5 @@
+/** Commands of the catalog domain. */
+@NullMarked
+package io.serviceregistry.node.core.catalog.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,165 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/** The registered instances by service and id, with a running sum of their fingerprints. A service exists while it has an instance. */
+public final class InstanceCatalog {
+    private static final int SERVICE = 1;
+    private static final int INSTANCE = 2;
+
+    private TreePMap<ServiceKey, Service> services;
+    private final ZoneIndex zones = new ZoneIndex();
+    private final ZoneLiveness liveness = new ZoneLiveness();
+    private int instances;
+    private long sum;
+
+    /** Cache of the last service lookup, because a command looks up the same service several times. */
+    private @Nullable ServiceKey lastKey;
+
+    private @Nullable Service lastService;
+
+    public InstanceCatalog(TreePMap<ServiceKey, Service> services) {
+        this.services = services;
+        for (Service service : services.values()) {
+            sum += fingerprint(service);
+            instances += service.instances().size();
+            List<Instance> members = new ArrayList<>(service.instances().values());
+            for (Instance instance : members) {
+                sum += fingerprint(instance);
+            }
+            zones.addAll(service.key(), members);
+            liveness.addAll(service.key(), members);
+        }
+    }
+
+    @Nullable
+    Instance find(InstanceKey key) {
+        Service service = find(key.service());
+        return service == null ? null : service.instances().get(key.instanceId());
+    }
+
+    /** Returns the per-zone counts of live and expired leases. {@link SelfPreservation} keeps the expiry counts up to date. */
+    public ZoneLiveness liveness() {
+        return liveness;
+    }
+
+    /** Returns the service, or null if it has no instances. */
+    @Nullable
+    Service find(ServiceKey key) {
+        if (lastKey == null || key.compareTo(lastKey) != 0) {
+            lastKey = key;
+            lastService = services.get(key);
+        }
+        return lastService;
+    }
+
+    /** Returns the number of instances of a service. */
+    int sizeOf(ServiceKey key) {
+        Service service = find(key);
+        return service == null ? 0 : service.instances().size();
+    }
+
+    /** Returns the total number of instances. */
+    public int size() {
+        return instances;
+    }
+
+    /** Returns the instances that are currently in the scope of a status override. */
+    List<Instance> within(OverrideScope scope) {
+        return scope.map(
+                key -> {
+                    Instance instance = find(key);
+                    return instance == null ? List.of() : List.of(instance);
+                },
+                this::instancesOf,
+                zone -> zones.services(zone).stream()
+                        .flatMap(service -> instancesOf(service).stream())
+                        .filter(instance -> instance.spec().zone().equals(zone.zone()))
+                        .toList());
+    }
+
+    private List<Instance> instancesOf(ServiceKey key) {
+        Service service = find(key);
+        return service == null ? List.of() : List.copyOf(service.instances().values());
+    }
+
+    /** Returns an equal instance key that reuses the existing service's key object, to save memory. */
+    InstanceKey internKey(InstanceKey key) {
+        Service service = find(key.service());
+        return service == null ? key : new InstanceKey(service.key(), key.instanceId());
+    }
+
+    /** Adds or replaces an instance, and sets its service's modified revision to the instance's. */
+    void put(Instance instance) {
+        ServiceKey key = instance.key().service();
+        Service service = find(key);
+        TreePMap<String, Instance> members = service == null ? TreePMap.empty() : service.instances();
+        Instance previous = members.get(instance.key().instanceId());
+        sum += fingerprint(instance) - (previous == null ? 0 : fingerprint(previous));
+        instances += previous == null ? 1 : 0;
+        zones.onInstanceChanged(key, previous, instance);
+        liveness.onInstanceChanged(key, previous, instance);
+        int expired = (service == null ? 0 : service.lapsed()) + expired(instance) - expired(previous);
+        members = members.plus(instance.key().instanceId(), instance);
+        replace(service, new Service(key, members, expired, instance.modifiedRevision()));
+    }
+
+    /** Removes an instance, and sets its service's modified revision to the given one. */
+    void remove(InstanceKey key, long revision) {
+        Service service = find(key.service());
+        Instance previous = service == null ? null : service.instances().get(key.instanceId());
+        if (service == null || previous == null) {
+            return;
+        }
+        sum -= fingerprint(previous);
+        instances--;
+        zones.onInstanceChanged(key.service(), previous, null);
+        liveness.onInstanceChanged(key.service(), previous, null);
+        TreePMap<String, Instance> members = service.instances().minus(key.instanceId());
+        replace(service, new Service(key.service(), members, service.lapsed() - expired(previous), revision));
+    }
+
+    /** Returns an immutable map of the current services, sorted by key. */
+    public TreePMap<ServiceKey, Service> services() {
+        return services;
+    }
+
+    public long sum() {
+        return sum;
+    }
+
+    private void replace(@Nullable Service previous, Service service) {
+        sum -= previous == null ? 0 : fingerprint(previous);
+        lastKey = service.key();
+        lastService = service.instances().isEmpty() ? null : service;
+        if (service.instances().isEmpty()) {
+            services = services.minus(service.key());
+        } else {
+            sum += fingerprint(service);
+            services = services.plus(service.key(), service);
+        }
+    }
+
+    private static int expired(@Nullable Instance instance) {
+        return instance != null && instance.expired() ? 1 : 0;
+    }
+
+    private static long fingerprint(Service service) {
+        return new Fingerprint(SERVICE)
+                .add(service.key())
+                .add(service.modifiedRevision())
+                .value();
+    }
+
+    private static long fingerprint(Instance instance) {
+        return new Fingerprint(INSTANCE).add(instance).value();
+    }
+}

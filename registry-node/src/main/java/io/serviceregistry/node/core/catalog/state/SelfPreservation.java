@@ -1,0 +1,259 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.lease.Lease;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.pcollections.TreePMap;
+
+/**
+ * Puts a service into self-preservation if too many of its leases expire at once, because a network or registry failure is then more likely
+ * than the failure of all those instances.
+ *
+ * <p>An expiry counts toward a mass expiry for one TTL. During self-preservation, none of the service's recorded expiries is discarded,
+ * queries for healthy instances still return those instances, and no instance of the service is removed. Instances that expired long before
+ * stay excluded.
+ *
+ * <p>From {@link io.serviceregistry.node.core.common.FeatureLevel#PARTITION_DETECTION}, {@link ZoneLiveness} distinguishes a partition from a service
+ * failure, and {@link PreservationThreshold} determines whether a service needs self-preservation. A partition shows only gradually, as leases with
+ * different TTLs expire. So an expiry stays recorded after it stops counting, and a service with a short TTL is preserved along with the
+ * others.
+ *
+ * <p>The expiries and the preserved services are replicated. Counts and queues are derived from them, and are the same after a restart.
+ */
+public final class SelfPreservation {
+    /** How long an expiry stays recorded after it stops counting, if partition detection is active. Longer than most TTLs. */
+    static final long RETENTION_MILLIS = 60_000;
+
+    private static final int EXPIRY = 6;
+    private static final int PRESERVED = 7;
+    private static final Comparator<RecentExpiry> BY_END =
+            Comparator.comparingLong(RecentExpiry::countsUntilMillis).thenComparingLong(RecentExpiry::leaseId);
+
+    private final FingerprintedMap<Long, RecentExpiry> expiries;
+    private final FingerprintedMap<ServiceKey, PreservedService> preserved;
+    private final SortedMap<ServiceKey, ServiceExpiries> counts = new TreeMap<>();
+
+    /** The expiries that still count toward a mass expiry, ordered by when they stop counting. Excludes services in self-preservation. */
+    private final NavigableSet<RecentExpiry> counting = new TreeSet<>(BY_END);
+
+    /** The expiries that no longer count toward a mass expiry, but are still recorded. */
+    private final NavigableSet<RecentExpiry> aged = new TreeSet<>(BY_END);
+
+    private final ZoneLiveness liveness;
+
+    public SelfPreservation(
+            TreePMap<Long, RecentExpiry> expiries,
+            TreePMap<ServiceKey, PreservedService> preserved,
+            ZoneLiveness liveness,
+            long nowMillis) {
+        this.expiries = new FingerprintedMap<>(EXPIRY, expiries);
+        this.preserved = new FingerprintedMap<>(PRESERVED, preserved);
+        this.liveness = liveness;
+        expiries.values().forEach(expiry -> count(expiry, nowMillis));
+    }
+
+    /** Returns true if the service is in self-preservation. */
+    boolean preserved(ServiceKey service) {
+        return preserved.find(service) != null;
+    }
+
+    /** Returns true if the instance has expired and self-preservation is retaining it. */
+    boolean retains(Instance instance) {
+        return instance.expired()
+                && expiries.find(instance.leaseId()) != null
+                && preserved(instance.key().service());
+    }
+
+    /** Records the expiry of a lease whose instance is in the given zone. */
+    void expired(Lease lease, String zone, long nowMillis) {
+        RecentExpiry expiry =
+                new RecentExpiry(lease.id(), lease.key().service(), nowMillis + lease.ttlMillis(), false, zone);
+        expiries.put(expiry.leaseId(), expiry);
+        count(expiry, nowMillis);
+    }
+
+    /** Records that the registry removed an expired instance. Its expiry still counts toward a mass expiry. */
+    void removed(long leaseId) {
+        RecentExpiry expiry = expiries.find(leaseId);
+        ServiceExpiries count = expiry == null ? null : counts.get(expiry.service());
+        if (expiry == null || count == null || expiry.removed()) {
+            return;
+        }
+        RecentExpiry updated =
+                new RecentExpiry(leaseId, expiry.service(), expiry.countsUntilMillis(), true, expiry.zone());
+        expiries.put(leaseId, updated);
+        count.expiries.put(leaseId, updated);
+        count.removed++;
+        if (counting.remove(expiry)) {
+            counting.add(updated);
+        } else if (aged.remove(expiry)) {
+            aged.add(updated);
+        }
+    }
+
+    /**
+     * Discards the expiry of a lease that was renewed, replaced or deregistered. Ends self-preservation if this was the service's last
+     * retained instance.
+     */
+    void recovered(long leaseId) {
+        RecentExpiry expiry = expiries.find(leaseId);
+        if (expiry != null) {
+            evict(expiry);
+            ServiceExpiries count = counts.get(expiry.service());
+            if (count == null || count.stillRegistered() == 0) {
+                release(expiry.service());
+            }
+        }
+    }
+
+    /** Stops counting the expiries whose counting period has ended by the given registry time. */
+    public void age(long nowMillis) {
+        while (!counting.isEmpty() && counting.first().countsUntilMillis() <= nowMillis) {
+            RecentExpiry over = counting.first();
+            counting.remove(over);
+            aged.add(over);
+            liveness.counted(over, -1);
+        }
+    }
+
+    /** Discards the expiries that stopped counting at least {@code retentionMillis} ago. */
+    void evictOld(long nowMillis, long retentionMillis) {
+        while (!aged.isEmpty() && aged.first().countsUntilMillis() + retentionMillis <= nowMillis) {
+            evict(aged.first());
+        }
+    }
+
+    /**
+     * Returns the services that are not in self-preservation and have a recorded expiry of a still registered instance in one of the zones.
+     */
+    SortedSet<ServiceKey> affectedServices(SortedSet<String> zones) {
+        boolean everywhere = zones.contains(ZoneLiveness.ALL_ZONES);
+        SortedSet<ServiceKey> affected = new TreeSet<>();
+        for (NavigableSet<RecentExpiry> queue : List.of(counting, aged)) {
+            for (RecentExpiry expiry : queue) {
+                if (!expiry.removed() && (everywhere || zones.contains(expiry.zone()))) {
+                    affected.add(expiry.service());
+                }
+            }
+        }
+        return affected;
+    }
+
+    /** Returns true if enough of a service's leases have expired to start self-preservation, given its current number of instances. */
+    boolean isMassExpiry(ServiceKey service, int instances, ClusterSettings settings) {
+        ServiceExpiries count = counts.get(service);
+        if (count == null) {
+            return false;
+        }
+        long all = (long) instances + count.removed;
+        long expired = count.expiries.size();
+        return expired >= settings.massExpiryMinLeases() && expired * 100 > all * settings.massExpiryPercent();
+    }
+
+    /** Returns the recorded lease expiries of a service, including those that no longer count. */
+    List<RecentExpiry> expiriesOf(ServiceKey service) {
+        ServiceExpiries count = counts.get(service);
+        return count == null ? List.of() : List.copyOf(count.expiries.values());
+    }
+
+    /** Starts self-preservation for a service. All its recorded expiries count until self-preservation ends. */
+    void preserve(PreservedService preserve) {
+        preserved.put(preserve.service(), preserve);
+        for (RecentExpiry expiry : expiriesOf(preserve.service())) {
+            counting.remove(expiry);
+            if (aged.remove(expiry)) {
+                liveness.counted(expiry, 1);
+            }
+        }
+    }
+
+    /** Returns true if the service is in self-preservation and has enough live instances to leave it. */
+    boolean hasRecovered(Service service) {
+        PreservedService preserve = preserved.find(service.key());
+        return preserve != null
+                && preserve.minLive() != PreservedService.ALL
+                && service.instances().size() - service.lapsed() >= preserve.minLive();
+    }
+
+    /** Ends self-preservation for a service, and discards its recorded expiries. */
+    void release(ServiceKey service) {
+        if (preserved(service)) {
+            expiriesOf(service).forEach(this::evict);
+            preserved.remove(service);
+        }
+    }
+
+    /** Returns the services whose self-preservation has reached its maximum duration. */
+    List<ServiceKey> due(long nowMillis) {
+        List<ServiceKey> due = new ArrayList<>();
+        for (PreservedService preserve : preserved.map().values()) {
+            if (preserve.untilMillis() <= nowMillis) {
+                due.add(preserve.service());
+            }
+        }
+        return due;
+    }
+
+    public TreePMap<Long, RecentExpiry> expiries() {
+        return expiries.map();
+    }
+
+    public TreePMap<ServiceKey, PreservedService> preserved() {
+        return preserved.map();
+    }
+
+    public long sum() {
+        return expiries.sum() + preserved.sum();
+    }
+
+    private void count(RecentExpiry expiry, long nowMillis) {
+        ServiceExpiries count = counts.computeIfAbsent(expiry.service(), service -> new ServiceExpiries());
+        count.expiries.put(expiry.leaseId(), expiry);
+        count.removed += expiry.removed() ? 1 : 0;
+        liveness.recorded(expiry, 1);
+        boolean held = preserved(expiry.service());
+        if (held || expiry.countsUntilMillis() > nowMillis) {
+            liveness.counted(expiry, 1);
+        }
+        if (!held) {
+            (expiry.countsUntilMillis() > nowMillis ? counting : aged).add(expiry);
+        }
+    }
+
+    private void evict(RecentExpiry expiry) {
+        expiries.remove(expiry.leaseId());
+        counting.remove(expiry);
+        liveness.recorded(expiry, -1);
+        if (!aged.remove(expiry)) {
+            liveness.counted(expiry, -1);
+        }
+        ServiceExpiries count = counts.get(expiry.service());
+        if (count != null) {
+            count.expiries.remove(expiry.leaseId());
+            count.removed -= expiry.removed() ? 1 : 0;
+            if (count.expiries.isEmpty()) {
+                counts.remove(expiry.service());
+            }
+        }
+    }
+
+    /** The recorded expiries of one service by lease id, and how many of their instances have been removed. */
+    private static final class ServiceExpiries {
+        private final SortedMap<Long, RecentExpiry> expiries = new TreeMap<>();
+        private int removed;
+
+        private int stillRegistered() {
+            return expiries.size() - removed;
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts live and expired leases per zone and for the whole registry, to distinguish a network partition, which affects a whole zone, from
+ * the failure of one service.
+ *
+ * <p>The counts are derived from the catalog and the recent expiries, and updated incrementally, so checking a zone does not scan its
+ * instances. Only leases with a TTL are counted, because the others give no evidence of liveness. A zone is a failure domain, so its counts
+ * span all namespaces.
+ */
+public final class ZoneLiveness {
+    /** The key under which all instances are counted. It equals the zone of an instance that has no zone. */
+    static final String ALL_ZONES = "";
+
+    private final SortedMap<String, ZoneCounts> zones = new TreeMap<>();
+
+    /**
+     * Updates the live counts after an instance changed. {@code previous} is null if it was added, and {@code now} is null if it was removed.
+     */
+    void onInstanceChanged(ServiceKey service, @Nullable Instance previous, @Nullable Instance now) {
+        String from = zoneIfLive(previous);
+        String to = zoneIfLive(now);
+        if (Objects.equals(from, to)) {
+            return;
+        }
+        if (from != null) {
+            add(from, service, -1, 0, 0);
+        }
+        if (to != null) {
+            add(to, service, 1, 0, 0);
+        }
+    }
+
+    /** Adds the instances of a service, with one update for each zone. */
+    void addAll(ServiceKey service, List<Instance> instances) {
+        SortedMap<String, Integer> byZone = new TreeMap<>();
+        for (Instance instance : instances) {
+            String zone = zoneIfLive(instance);
+            if (zone != null) {
+                byZone.merge(zone, 1, Integer::sum);
+            }
+        }
+        byZone.forEach((zone, live) -> add(zone, service, live, 0, 0));
+    }
+
+    /** Adds a lease expiry to (1), or removes it from (-1), those that count toward a mass expiry. */
+    void counted(RecentExpiry expiry, int delta) {
+        add(expiry.zone(), expiry.service(), 0, delta, 0);
+    }
+
+    /**
+     * Adds a lease expiry to (1), or removes it from (-1), the recorded ones. An expiry stays recorded for a while after it stops counting.
+     */
+    void recorded(RecentExpiry expiry, int delta) {
+        add(expiry.zone(), expiry.service(), 0, 0, delta);
+    }
+
+    /**
+     * Returns true if a zone appears partitioned: it has more recently expired leases than live ones, at least {@code minExpiries} recorded
+     * expiries, and no single service explains them. For the last condition, one unresponsive service is disregarded, and more than half of
+     * the others must be unresponsive. If the zone has only one service, the cause cannot be determined and a partition is assumed.
+     */
+    boolean isUnresponsive(String zone, int minExpiries) {
+        ZoneCounts counts = zones.get(zone);
+        return counts != null
+                && counts.recorded >= minExpiries
+                && counts.counted > counts.live
+                && (counts.services.size() == 1 || 2 * (counts.unresponsive - 1) > counts.services.size() - 1);
+    }
+
+    /** Returns the zone of an instance that has a live lease with a TTL, or null for any other instance. */
+    private static @Nullable String zoneIfLive(@Nullable Instance instance) {
+        return instance == null || instance.expired() || instance.spec().ttlMillis() == InstanceSpec.NO_TTL
+                ? null
+                : instance.spec().zone();
+    }
+
+    private void add(String zone, ServiceKey service, int live, int counted, int recorded) {
+        addTo(ALL_ZONES, service, live, counted, recorded);
+        if (!zone.equals(ALL_ZONES)) {
+            addTo(zone, service, live, counted, recorded);
+        }
+    }
+
+    private void addTo(String zone, ServiceKey service, int live, int counted, int recorded) {
+        ZoneCounts counts = zones.computeIfAbsent(zone, key -> new ZoneCounts());
+        counts.recorded += recorded;
+        if (live != 0 || counted != 0) {
+            counts.add(service, live, counted);
+        }
+        if (counts.recorded == 0 && counts.services.isEmpty()) {
+            zones.remove(zone);
+        }
+    }
+
+    private static final class ZoneCounts {
+        /** The services in the zone that have live instances, or expiries that still count. */
+        private final SortedMap<ServiceKey, ServiceCounts> services = new TreeMap<>();
+
+        private long live;
+        private long counted;
+        private long recorded;
+        private int unresponsive;
+
+        private void add(ServiceKey service, int liveDelta, int countedDelta) {
+            ServiceCounts serviceCounts = services.computeIfAbsent(service, key -> new ServiceCounts());
+            unresponsive -= serviceCounts.isUnresponsive() ? 1 : 0;
+            serviceCounts.live += liveDelta;
+            serviceCounts.counted += countedDelta;
+            unresponsive += serviceCounts.isUnresponsive() ? 1 : 0;
+            live += liveDelta;
+            counted += countedDelta;
+            if (serviceCounts.live == 0 && serviceCounts.counted == 0) {
+                services.remove(service);
+            }
+        }
+    }
+
+    /** The numbers of live and recently expired leases of one service in one zone. */
+    private static final class ServiceCounts {
+        private int live;
+        private int counted;
+
+        private boolean isUnresponsive() {
+            return counted > live;
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.serviceregistry.node.core.common;
+
+/**
+ * Feature levels, which version the commands and behavior of the state machine. The level is part of the replicated state and only
+ * increases. The leader raises it with a command once all voters support it, so all nodes switch behavior at the same log entry, regardless
+ * of their software version.
+ */
+public final class FeatureLevel {
+    /** The initial level of every cluster: the behavior from before feature levels were introduced. */
+    public static final int FIRST = 1;
+
+    /** The feature level that adds status overrides on services and zones. */
+    public static final int WIDE_OVERRIDES = 2;
+
+    /**
+     * The feature level from which a service enters self-preservation only if a whole zone, or the whole registry, stops renewing, and
+     * leaves it once enough of its instances are live.
+     */
+    public static final int PARTITION_DETECTION = 3;
+
+    /** The feature level from which commands carry their caller, are authorized against grants, and are recorded in the change history. */
+    public static final int ACCESS_CONTROL = 4;
+
+    /** The feature level that adds timestamps, probes and removal delays to health checks, and protocol-specific data to instances. */
+    public static final int PROBES = 5;
+
+    /** The feature level from which apply checks the expected revision of a registration. Lower levels log it, but ignore it. */
+    public static final int CONDITIONAL_REGISTRATION = 6;
+
+    /** The feature level from which a cluster has a bootstrap id, and allocates lease ids starting from it. */
+    public static final int BOOTSTRAP_ID = 6;
+
+    /** The highest feature level that this version supports. The meaning of an existing level never changes. */
+    public static final int NEWEST = CONDITIONAL_REGISTRATION;
+
+    private FeatureLevel() {}
+}

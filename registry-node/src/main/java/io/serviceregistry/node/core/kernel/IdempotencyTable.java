@@ -1,0 +1,127 @@
+package io.serviceregistry.node.core.kernel;
+
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.RequestId;
+import java.util.Comparator;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * Stores the outcomes of requests, so that a retried request takes effect only once.
+ *
+ * <p>An outcome is kept until its client acknowledges it ({@code lowestUnanswered}), or else for between one and about two deduplication
+ * windows. A client is cleaned up one window after its last acknowledgement, and once per window after that. The cleanup queue is derived
+ * state, so it is ordered by replicated fields only: a restored table must clean up the same clients at the same time.
+ */
+public final class IdempotencyTable {
+    private static final int CLIENT = 8;
+    private static final int REQUEST = 9;
+
+    private final FingerprintedMap<String, ClientSession> clients;
+    private final FingerprintedMap<CompletedRequest.Key, CompletedRequest> requests;
+    private final NavigableSet<ClientSession> byCleanupTime = new TreeSet<>(
+            Comparator.comparingLong(ClientSession::cleanupAtMillis).thenComparing(ClientSession::id));
+
+    public IdempotencyTable(
+            TreePMap<String, ClientSession> clients, TreePMap<CompletedRequest.Key, CompletedRequest> requests) {
+        this.clients = new FingerprintedMap<>(CLIENT, clients);
+        this.requests = new FingerprintedMap<>(REQUEST, requests);
+        byCleanupTime.addAll(clients.values());
+    }
+
+    /** Returns the stored result of a request, or null if there is none. */
+    public @Nullable CompletedRequest find(RequestId request) {
+        return requests.find(key(request));
+    }
+
+    /** Returns true if the client has acknowledged the response to this request. */
+    public boolean isAcknowledged(RequestId request) {
+        ClientSession client = clients.find(request.clientId());
+        return client != null && request.sequence() < client.lowestPending();
+    }
+
+    /**
+     * Discards the outcomes that the client has acknowledged. The client's session is then kept for another window, because a delayed retry
+     * of an acknowledged request may still arrive, and only the session identifies it as a duplicate.
+     */
+    public void evictAcknowledged(RequestId request, long nowMillis, long windowMillis) {
+        ClientSession client = clients.find(request.clientId());
+        if (client == null || request.lowestPending() <= client.lowestPending()) {
+            return;
+        }
+        put(new ClientSession(client.id(), request.lowestPending(), nowMillis + windowMillis));
+        evictWhile(client.id(), stored -> stored.key().sequence() < request.lowestPending());
+    }
+
+    /** Returns true if storing the request, and a session for its client if needed, would exceed the limit. */
+    public boolean isFullFor(RequestId request, long limit) {
+        int needed = clients.find(request.clientId()) == null ? 2 : 1;
+        return (long) requests.size() + clients.size() + needed > limit;
+    }
+
+    /** Stores the result of a request, and creates a session for its client if needed. */
+    public void store(RequestId request, long fingerprint, CommandResult result, long windowMillis) {
+        if (clients.find(request.clientId()) == null) {
+            long cleanupAtMillis = result.position().timeMillis() + windowMillis;
+            put(new ClientSession(request.clientId(), request.lowestPending(), cleanupAtMillis));
+        }
+        requests.put(key(request), new CompletedRequest(key(request), fingerprint, result));
+    }
+
+    /** Discards outcomes older than the deduplication window, for each client whose cleanup is due. */
+    public void evictOld(long nowMillis, long windowMillis) {
+        while (!byCleanupTime.isEmpty() && byCleanupTime.first().cleanupAtMillis() <= nowMillis) {
+            cleanUp(byCleanupTime.first(), nowMillis, windowMillis);
+        }
+    }
+
+    public TreePMap<String, ClientSession> clients() {
+        return clients.map();
+    }
+
+    public TreePMap<CompletedRequest.Key, CompletedRequest> requests() {
+        return requests.map();
+    }
+
+    public long sum() {
+        return clients.sum() + requests.sum();
+    }
+
+    /** Discards a client's old outcomes, stopping at the first recent one, because requests are almost always applied in sequence order. */
+    private void cleanUp(ClientSession client, long nowMillis, long windowMillis) {
+        evictWhile(client.id(), stored -> stored.result().position().timeMillis() + windowMillis <= nowMillis);
+        if (first(client.id()) == null) {
+            clients.remove(client.id());
+            byCleanupTime.remove(client);
+        } else {
+            put(new ClientSession(client.id(), client.lowestPending(), nowMillis + windowMillis));
+        }
+    }
+
+    private void put(ClientSession client) {
+        ClientSession previous = clients.find(client.id());
+        if (previous != null) {
+            byCleanupTime.remove(previous);
+        }
+        clients.put(client.id(), client);
+        byCleanupTime.add(client);
+    }
+
+    private void evictWhile(String clientId, Predicate<CompletedRequest> old) {
+        for (CompletedRequest first = first(clientId); first != null && old.test(first); first = first(clientId)) {
+            requests.remove(first.key());
+        }
+    }
+
+    private @Nullable CompletedRequest first(String clientId) {
+        CompletedRequest.Key key = requests.map().ceilingKey(new CompletedRequest.Key(clientId, Long.MIN_VALUE));
+        return key == null || !key.clientId().equals(clientId) ? null : requests.find(key);
+    }
+
+    private static CompletedRequest.Key key(RequestId request) {
+        return new CompletedRequest.Key(request.clientId(), request.sequence());
+    }
+}

@@ -1,0 +1,118 @@
+package io.serviceregistry.node.core.lease.state;
+
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.lease.Lease;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * The leases by id, and the most recently replaced leases, so that a fenced client gets the precise rejection reason.
+ *
+ * <p>The number of replaced leases is bounded, and the lowest ids are evicted first. A client whose lease was evicted gets UNKNOWN and
+ * re-registers with its previous lease id. That is rejected while the newer lease exists, so the client is still fenced, one request later.
+ */
+public final class LeaseTable {
+    /** Maximum number of replaced leases kept. Each instance restart adds one; with long instance ids they take about 20 MB. */
+    static final int MAX_REPLACED = 100_000;
+
+    private static final int LEASE = 3;
+    private static final int REPLACED = 4;
+    private static final int BOOTSTRAP = 16;
+
+    private final FingerprintedMap<Long, ReplacedLease> replaced;
+    // The lease map and the sum of its fingerprints must always be updated together.
+    private PersistentIdMap<Lease> leases;
+    private long sumOfLeases;
+    private long nextId;
+    private long bootstrapId;
+
+    public LeaseTable(
+            long nextId, long bootstrapId, PersistentIdMap<Lease> leases, TreePMap<Long, ReplacedLease> replaced) {
+        this.nextId = nextId;
+        this.bootstrapId = bootstrapId;
+        this.leases = leases;
+        this.replaced = new FingerprintedMap<>(REPLACED, replaced);
+        for (Lease lease : leases.values()) {
+            sumOfLeases += fingerprint(lease);
+        }
+    }
+
+    /** Sets the bootstrap id, unless it is already set, and allocates further lease ids starting from it. Lease ids never decrease. */
+    public void initBootstrapId(long proposedId) {
+        if (bootstrapId == 0) {
+            nextId = Math.max(nextId, proposedId);
+            bootstrapId = nextId;
+        }
+    }
+
+    /** Grants a lease with the next id, which has never been used before. */
+    public Lease grant(InstanceKey key, long ttlMillis, long nowMillis) {
+        Lease lease = Lease.granted(nextId++, key, ttlMillis, nowMillis);
+        put(lease);
+        return lease;
+    }
+
+    public @Nullable Lease find(long leaseId) {
+        return leases.get(leaseId);
+    }
+
+    /** Extends a lease to one TTL from now. */
+    public void renew(Lease lease, long nowMillis) {
+        put(lease.renewed(nowMillis));
+    }
+
+    /** Removes the lease of a removed instance. */
+    public void remove(long leaseId) {
+        sumOfLeases -= fingerprint(leases.get(leaseId));
+        leases = leases.minus(leaseId);
+    }
+
+    /** Removes a lease that a newer registration has replaced, and records it as replaced. */
+    public void replace(long leaseId, InstanceKey key) {
+        remove(leaseId);
+        replaced.put(leaseId, new ReplacedLease(leaseId, key));
+        if (replaced.size() > MAX_REPLACED) {
+            replaced.remove(replaced.map().firstKey());
+        }
+    }
+
+    /** Returns true if the lease is among the recently replaced leases. */
+    public boolean wasReplaced(long leaseId) {
+        return replaced.find(leaseId) != null;
+    }
+
+    public long bootstrapId() {
+        return bootstrapId;
+    }
+
+    public long nextId() {
+        return nextId;
+    }
+
+    public PersistentIdMap<Lease> leases() {
+        return leases;
+    }
+
+    public TreePMap<Long, ReplacedLease> replaced() {
+        return replaced.map();
+    }
+
+    public long sum() {
+        long bootstrap = bootstrapId == 0
+                ? 0
+                : new Fingerprint(BOOTSTRAP).add(bootstrapId).value();
+        return sumOfLeases + replaced.sum() + bootstrap;
+    }
+
+    private void put(Lease lease) {
+        sumOfLeases += fingerprint(lease) - fingerprint(leases.get(lease.id()));
+        leases = leases.plus(lease.id(), lease);
+    }
+
+    private static long fingerprint(@Nullable Lease lease) {
+        return lease == null ? 0 : new Fingerprint(LEASE).add(lease).value();
+    }
+}

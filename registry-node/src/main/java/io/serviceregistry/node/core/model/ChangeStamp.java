@@ -1,4 +1,0 @@
-package io.serviceregistry.node.core.model;
-
-/** The revision and registry time at which a change happens. */
-public record ChangeStamp(long revision, long timeMillis) {}

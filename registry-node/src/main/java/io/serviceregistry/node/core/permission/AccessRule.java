@@ -1,0 +1,41 @@
+package io.serviceregistry.node.core.permission;
+
+import io.serviceregistry.node.core.common.Fingerprint;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** An access rule that allows verbs on services. Namespace and service are each an exact name, or a prefix followed by {@code *}. */
+public record AccessRule(List<AccessVerb> verbs, String namespace, String service) implements Fingerprint.Part {
+    /** The wildcard that matches all names. */
+    public static final String ALL = "*";
+
+    public static final AccessRule EVERYTHING = new AccessRule(List.of(AccessVerb.values()), ALL, ALL);
+
+    public AccessRule {
+        verbs = verbs.stream().distinct().sorted().toList();
+    }
+
+    public boolean allows(AccessVerb verb, AccessScope scope) {
+        return verbs.contains(verb) && matches(namespace, scope.namespace()) && matches(service, scope.service());
+    }
+
+    /** Returns true if the pattern matches the name. Real names never contain {@code *}, so only {@link #ALL} matches {@link #ALL}. */
+    private static boolean matches(String pattern, String name) {
+        return name.equals(AccessScope.ANY_PERMITTED)
+                || (pattern.endsWith(ALL)
+                        ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
+                        : name.equals(pattern));
+    }
+
+    @Override
+    public String toString() {
+        return verbs.stream().map(AccessVerb::name).collect(Collectors.joining(",")) + ':' + namespace + '/' + service;
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(verbs.size());
+        verbs.forEach(verb -> fingerprint.add(verb.number()));
+        fingerprint.add(namespace).add(service);
+    }
+}

@@ -1,0 +1,37 @@
+package io.serviceregistry.node.core.permission;
+
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.common.ServiceKey;
+
+/** The services that a request accesses. Namespace and service are each one name, all names, or any name that the caller may access. */
+public record AccessScope(String namespace, String service) {
+    /** Placeholder that every rule matches, used by listings, which filter their results by permission. Real names never contain it. */
+    static final String ANY_PERMITTED = "?";
+
+    public static final AccessScope EVERYTHING = new AccessScope(AccessRule.ALL, AccessRule.ALL);
+    public static final AccessScope ANY_SERVICE = new AccessScope(ANY_PERMITTED, ANY_PERMITTED);
+
+    public static AccessScope of(ServiceKey service) {
+        return new AccessScope(service.namespace(), service.service());
+    }
+
+    /** Returns the access scope of a status override. A zone maps to its whole namespace, because any service may have instances in it. */
+    public static AccessScope of(OverrideScope scope) {
+        return scope.map(
+                instance -> of(instance.service()),
+                AccessScope::of,
+                zone -> new AccessScope(zone.namespace(), AccessRule.ALL));
+    }
+
+    public static AccessScope anyServiceIn(String namespace) {
+        return new AccessScope(namespace, ANY_PERMITTED);
+    }
+
+    @Override
+    public String toString() {
+        if (!service.equals(ANY_PERMITTED)) {
+            return namespace + '/' + service;
+        }
+        return namespace.equals(ANY_PERMITTED) ? "any service" : "any service of " + namespace;
+    }
+}

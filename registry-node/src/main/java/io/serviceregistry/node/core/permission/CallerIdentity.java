@@ -1,0 +1,64 @@
+package io.serviceregistry.node.core.permission;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The identity of a caller, as established by the node that received the request. A registry token remains unverified until its hash is
+ * checked against a grant in the replicated state, so a lagging node cannot authenticate a revoked token.
+ *
+ * @param names the principal names that the node has authenticated
+ * @param token the principal name that the token claims, or empty if there is no token
+ * @param tokenHash the SHA-256 of the token
+ * @param address the caller's remote address
+ */
+public record CallerIdentity(List<String> names, String token, String tokenHash, String address) {
+    /** The principal name that matches every caller. */
+    public static final String ANONYMOUS = "anonymous";
+
+    // Prefixes of principal names. The authentication method determines the prefix; a caller cannot choose it.
+    public static final String OPERATOR_PREFIX = "operator:";
+    public static final String TOKEN_PREFIX = "token:";
+    public static final String CERTIFICATE_PREFIX = "spiffe://";
+    public static final String JWT_PREFIX = "jwt:";
+
+    public static final int MAX_NAME_BYTES = 255;
+
+    public CallerIdentity {
+        names = List.copyOf(names);
+    }
+
+    public static CallerIdentity anonymous(String address) {
+        return new CallerIdentity(List.of(), "", "", address);
+    }
+
+    public boolean isAnonymous() {
+        return names.isEmpty() && token.isEmpty();
+    }
+
+    /** Returns true if the caller is an operator, who has all permissions regardless of the grants. */
+    public boolean isOperator() {
+        for (String name : names) {
+            if (name.startsWith(OPERATOR_PREFIX)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the token's principal name, if any, followed by the authenticated names. */
+    public List<String> allNames() {
+        return token.isEmpty()
+                ? names
+                : Stream.concat(Stream.of(token), names.stream()).toList();
+    }
+
+    /** Returns the principal names for display. The change history stores this text, so changing it requires a new feature level. */
+    @Override
+    public String toString() {
+        if (names.isEmpty()) {
+            return token.isEmpty() ? ANONYMOUS : token;
+        }
+        return String.join(", ", allNames());
+    }
+}

@@ -1,0 +1,34 @@
+package io.serviceregistry.node.core.permission;
+
+import io.serviceregistry.node.core.common.ServiceKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The permission that a request requires.
+ *
+ * @param verb the required verb, or null if any grant is sufficient
+ * @param alwaysEnforced true if the permission is required even when access control is not enforced
+ */
+public record RequiredPermission(@Nullable AccessVerb verb, AccessScope scope, boolean alwaysEnforced) {
+    public static final RequiredPermission ANY_GRANT = new RequiredPermission(null, AccessScope.ANY_SERVICE, false);
+
+    /**
+     * The permission to read and change grants. It is always enforced; otherwise any caller could create a token for later use, or lock out
+     * all other callers.
+     */
+    public static final RequiredPermission MANAGE_GRANTS =
+            new RequiredPermission(AccessVerb.ADMIN, AccessScope.EVERYTHING, true);
+
+    public static RequiredPermission of(AccessVerb verb, AccessScope scope) {
+        return new RequiredPermission(verb, scope, false);
+    }
+
+    public static RequiredPermission of(AccessVerb verb, ServiceKey service) {
+        return of(verb, AccessScope.of(service));
+    }
+
+    @Override
+    public String toString() {
+        return verb == null ? "a grant" : verb + " on " + scope;
+    }
+}
