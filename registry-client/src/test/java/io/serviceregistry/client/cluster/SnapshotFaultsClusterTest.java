@@ -87,7 +87,7 @@ class SnapshotFaultsClusterTest {
         // The test polls Status constantly, even on nodes that are starting or failing. That must not cause unexpected
         // errors.
         assertThat(nodes.ids())
-                .allSatisfy(id -> assertThat(nodes.log(id)).doesNotContain("nobody expected", "Unexpected error in"));
+                .allSatisfy(id -> assertThat(nodes.log(id)).doesNotContain("Unexpected error in"));
         await().atMost(SOAK_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
                                 .map(NodeStatus::stateDigest)

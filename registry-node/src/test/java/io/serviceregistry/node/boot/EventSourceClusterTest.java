@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that a watch through a browser's {@code SseReconnectPolicy} resumes after a graceful restart of its node. */
+/** Tests that a watch through a browser's {@code EventSource} resumes after a graceful restart of its node. */
 class EventSourceClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String WATCH = "/v1/watch?filter=all&services=";

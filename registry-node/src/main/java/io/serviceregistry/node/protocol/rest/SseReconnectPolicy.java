@@ -11,15 +11,15 @@ import java.util.Optional;
 /**
  * Controls when the client of a server-sent event stream reconnects.
  *
- * <p>A browser's {@code SseReconnectPolicy} (WHATWG HTML, 9.2) reconnects by itself after the last {@code retry} delay, but stops permanently on
+ * <p>A browser's {@code EventSource} (WHATWG HTML, 9.2) reconnects by itself after the last {@code retry} delay, but stops permanently on
  * any status other than 200. A temporary error must therefore not reach it as a status. It is recognized on reconnect, when it sends the
  * last event id and accepts event streams. All other clients get the status, so that programs and proxies can try another node.
  *
- * @param reconnecting true if the client is a reconnecting {@code SseReconnectPolicy}
+ * @param reconnecting true if the client is a reconnecting {@code EventSource}
  * @param jitter the client's position in the interval over which reconnects are spread, 0..1
  */
 record SseReconnectPolicy(boolean reconnecting, double jitter) {
-    /** The header that an {@code SseReconnectPolicy} sends automatically when it reconnects. */
+    /** The header that an {@code EventSource} sends automatically when it reconnects. */
     static final String LAST_EVENT_ID = "last-event-id";
 
     /** Minimum reconnect delay. An earlier attempt is useless, because a node takes seconds to restart. */

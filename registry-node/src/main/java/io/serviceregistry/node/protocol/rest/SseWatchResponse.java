@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends one watch as a stream of server-sent events.
  *
- * <p>A failure before the first event becomes an HTTP error status, unless that would stop an {@code SseReconnectPolicy} from reconnecting.
+ * <p>A failure before the first event becomes an HTTP error status, unless that would stop an {@code EventSource} from reconnecting.
  * Otherwise it is sent as a final event named {@code error}. Thread-safe.
  */
 final class SseWatchResponse extends StreamedWatchResponse {

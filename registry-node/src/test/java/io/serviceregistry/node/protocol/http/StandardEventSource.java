@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An implementation of the browser's {@code SseReconnectPolicy} (WHATWG HTML, 9.2). When a stream ends or a connection breaks, it reconnects with
+ * An implementation of the browser's {@code EventSource} (WHATWG HTML, 9.2). When a stream ends or a connection breaks, it reconnects with
  * the last event id after the server's latest {@code retry} delay. It stops permanently if a response is not a 200 event stream.
  */
 public final class StandardEventSource implements AutoCloseable {
