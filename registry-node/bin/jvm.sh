@@ -127,6 +127,10 @@ node_flags() {
     # Return unused heap to the system after each marking cycle, and run one after five minutes without a collection.
     user_sets "$SETS_FREE_RATIO" || flags+=(-XX:MinHeapFreeRatio=35 -XX:MaxHeapFreeRatio=50)
     default -XX:G1PeriodicGCInterval=300000
+    # A heap of that size is always above G1's adaptive threshold, which starts at 45 %: marking would run without a pause under load.
+    default -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=70
+    # A registration that survives one young collection is long-lived, so do not copy it again.
+    user_sets '-XX:InitialTenuringThreshold' || default -XX:MaxTenuringThreshold=1
   fi
 
   # On few processors C2 needs minutes under load, and until then the profiling code runs at a third of the speed of plain C1 code.

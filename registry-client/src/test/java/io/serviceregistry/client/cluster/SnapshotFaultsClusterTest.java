@@ -86,8 +86,7 @@ class SnapshotFaultsClusterTest {
         load.assertNothingLost();
         // The test polls Status constantly, even on nodes that are starting or failing. That must not cause unexpected
         // errors.
-        assertThat(nodes.ids())
-                .allSatisfy(id -> assertThat(nodes.log(id)).doesNotContain("Unexpected error in"));
+        assertThat(nodes.ids()).allSatisfy(id -> assertThat(nodes.log(id)).doesNotContain("Unexpected error in"));
         await().atMost(SOAK_TIMEOUT)
                 .untilAsserted(() -> assertThat(observer.statusesAtOneIndex().stream()
                                 .map(NodeStatus::stateDigest)

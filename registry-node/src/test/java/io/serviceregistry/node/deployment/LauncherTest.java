@@ -63,6 +63,7 @@ class LauncherTest {
                 "-XX:MaxRAM=8g -XX:MaxRAMPercentage=75 -Xmn200m | MaxHeapSize=6442450944 MaxNewSize=209715200",
                 "-XX:+UseSerialGC -XX:-ExitOnOutOfMemoryError | UseSerialGC=true ExitOnOutOfMemoryError=false",
                 "-XX:MaxGCPauseMillis=20 -XX:MinHeapFreeRatio=60 | MaxGCPauseMillis=20 MinHeapFreeRatio=60",
+                "-XX:InitialTenuringThreshold=4 -XX:+G1UseAdaptiveIHOP | InitialTenuringThreshold=4 G1UseAdaptiveIHOP=true",
                 "@options | UseParallelGC=true"
             })
     void aRealJvmAcceptsTheDefaultsAndTheUsersOverrides(String options, String expected) throws Exception {
