@@ -50,7 +50,8 @@ class DocumentationLinksTest {
             }
             String value = line.group(3).strip().replace("\"", "");
             String row = "| `" + section + "." + line.group(2) + "` | ";
-            assertThat(page).containsAnyOf(row + (value.isEmpty() ? "empty" : "`" + value + "`") + " |", row + "required |");
+            assertThat(page)
+                    .containsAnyOf(row + (value.isEmpty() ? "empty" : "`" + value + "`") + " |", row + "required |");
             keys++;
         }
         assertThat(page.lines().filter(row -> row.startsWith("| `"))).hasSize(keys);
