@@ -1,5 +1,9 @@
 package io.serviceregistry.node.codec.file;
 
+import static io.serviceregistry.node.codec.file.ChecksummedFormat.BUFFER_BYTES;
+import static io.serviceregistry.node.codec.file.ChecksummedFormat.FOOTER_BYTES;
+import static io.serviceregistry.node.codec.file.ChecksummedFormat.HEADER_BYTES;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.StateImageCodec;
@@ -9,50 +13,32 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.proto.v1.BackupHeader;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 
 /**
  * Reads and writes backup files in the format described in backup.proto. Later versions can read a backup, and so can tools that treat the
  * state as opaque. A corrupt backup is always rejected. Thread-safe.
  */
 public final class BackupFile {
-    private static final long MAGIC = 0x89_52_45_47_42_4B_55_50L;
-    private static final int FORMAT = 1;
-    private static final int PREFIX_BYTES = Long.BYTES + 2 * Integer.BYTES;
-    private static final int DIGEST_BYTES = 32;
-    private static final int FOOTER_BYTES = Long.BYTES + DIGEST_BYTES + Long.BYTES;
-    private static final int BUFFER_BYTES = 1 << 16;
+    private static final ChecksummedFormat FILE = new ChecksummedFormat("backup", 0x89_52_45_47_42_4B_55_50L, 1);
+    private static final int PREFIX_BYTES = HEADER_BYTES + Integer.BYTES;
 
     private BackupFile() {}
 
     /** Writes a backup of the view's state. Does not close the stream, and does not retain the written bytes in memory. */
     public static void write(CatalogView view, BackupMetadata origin, OutputStream out) throws IOException {
         byte[] header = header(view.image(), origin).toByteArray();
-        MessageDigest digest = sha256();
-        DataOutputStream digested = new DataOutputStream(new DigestOutputStream(out, digest));
-        digested.writeLong(MAGIC);
-        digested.writeInt(FORMAT);
-        digested.writeInt(header.length);
-        digested.write(header);
-        CountingStream records = new CountingStream(digested);
-        StateImageCodec.write(view.image(), origin.clusterId(), records);
-        digested.writeLong(PREFIX_BYTES + header.length + records.count);
-        DataOutputStream end = new DataOutputStream(out);
-        end.write(digest.digest());
-        end.writeLong(MAGIC);
-        end.flush();
+        FILE.write(out, content -> {
+            content.writeInt(header.length);
+            content.write(header);
+            StateImageCodec.write(view.image(), origin.clusterId(), content);
+        });
     }
 
     private static BackupHeader header(StateImage image, BackupMetadata origin) {
@@ -85,11 +71,11 @@ public final class BackupFile {
      */
     public static BackupContents read(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            long end = verify(channel);
-            channel.position(Long.BYTES);
-            InputStream buffered = new BufferedInputStream(Channels.newInputStream(channel), BUFFER_BYTES);
-            DataInputStream in = new DataInputStream(new LimitedInputStream(buffered, end - Long.BYTES));
-            requireFormat("format of the file", in.readInt(), FORMAT);
+            requireFormat("format of the file", verify(channel), FILE.version());
+            long end = channel.size() - FOOTER_BYTES;
+            InputStream buffered =
+                    new BufferedInputStream(Channels.newInputStream(channel.position(HEADER_BYTES)), BUFFER_BYTES);
+            DataInputStream in = new DataInputStream(new LimitedInputStream(buffered, end - HEADER_BYTES));
             BackupHeader header = header(in, end - PREFIX_BYTES);
             requireFormat("format of the state", header.getStateFormat(), StateImageCodec.FORMAT);
             requireSupportedLevel(header.getFeatureLevel());
@@ -149,76 +135,14 @@ public final class BackupFile {
         }
     }
 
-    /** Verifies the file's magic numbers, length and checksum, and returns the number of bytes before the footer. */
-    private static long verify(FileChannel channel) throws IOException {
+    /** Verifies the file's magic numbers, length and checksum, and returns its format version. */
+    private static int verify(FileChannel channel) throws IOException {
         long size = channel.size();
         if (size < PREFIX_BYTES + FOOTER_BYTES) {
             throw new CorruptSnapshotException("file is too short to be a backup: " + size + " bytes");
         }
-        if (read(channel, 0, Long.BYTES).getLong() != MAGIC) {
-            throw new CorruptSnapshotException("not a backup file: invalid magic number in the header");
-        }
-        ByteBuffer footer = read(channel, size - FOOTER_BYTES, FOOTER_BYTES);
-        long length = footer.getLong();
-        byte[] expected = new byte[DIGEST_BYTES];
-        footer.get(expected);
-        if (footer.getLong() != MAGIC) {
-            throw new CorruptSnapshotException("invalid backup footer: the file is truncated or corrupt");
-        }
-        if (length != size - FOOTER_BYTES) {
-            throw new CorruptSnapshotException("length: " + (size - FOOTER_BYTES) + " (expected: " + length + ')');
-        }
-        if (!Arrays.equals(expected, digest(channel, length + Long.BYTES))) {
-            throw new CorruptSnapshotException("SHA-256 checksum mismatch: the file is corrupt");
-        }
-        return length;
-    }
-
-    private static byte[] digest(FileChannel channel, long length) throws IOException {
-        MessageDigest digest = sha256();
-        for (long position = 0; position < length; position += BUFFER_BYTES) {
-            digest.update(read(channel, position, (int) Math.min(BUFFER_BYTES, length - position)));
-        }
-        return digest.digest();
-    }
-
-    private static ByteBuffer read(FileChannel channel, long position, int length) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(length);
-        while (bytes.hasRemaining()) {
-            if (channel.read(bytes, position + bytes.position()) < 0) {
-                throw new CorruptSnapshotException("unexpected end of file at offset " + (position + bytes.position()));
-            }
-        }
-        return bytes.flip();
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-        }
-    }
-
-    /** An output stream that counts the bytes written. */
-    private static final class CountingStream extends OutputStream {
-        private final OutputStream out;
-        private long count;
-
-        CountingStream(OutputStream out) {
-            this.out = out;
-        }
-
-        @Override
-        public void write(int one) throws IOException {
-            out.write(one);
-            count++;
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            out.write(bytes, offset, length);
-            count += length;
-        }
+        int version = FILE.readVersion(channel);
+        FILE.verifyFooter(channel);
+        return version;
     }
 }

@@ -1,5 +1,8 @@
 package io.serviceregistry.node.codec.file;
 
+import static io.serviceregistry.node.codec.file.ChecksummedFormat.FOOTER_BYTES;
+import static io.serviceregistry.node.codec.file.ChecksummedFormat.HEADER_BYTES;
+
 import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.StateImageCodec;
 import io.serviceregistry.node.core.state.RegistryState;
@@ -7,7 +10,6 @@ import io.serviceregistry.node.core.state.StateImage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -15,29 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 
 /**
- * Reads and writes snapshot files. Writes are atomic, and a corrupt file is always rejected.
- *
- * <pre>
- * header   magic (8 bytes), file format version (4)
- * records  the state image, see {@link StateImageCodec}
- * footer   number of bytes before the footer (8), SHA-256 of everything before it (32), magic (8)
- * </pre>
- *
- * <p>Numbers are big-endian. Any thread may call these methods, but only one at a time per file. All of them block on disk I/O.
+ * Reads and writes snapshot files: the records of {@link StateImageCodec} in a {@link ChecksummedFormat}. Writes are atomic, and a corrupt
+ * file is always rejected. Any thread may call these methods, but only one at a time per file. All of them block on disk I/O.
  */
 public final class SnapshotFile {
-    private static final byte[] MAGIC = {(byte) 0x89, 'R', 'E', 'G', 'S', 'N', 'A', 'P'};
-    private static final int VERSION = 1;
-    private static final int HEADER_BYTES = MAGIC.length + Integer.BYTES;
-    private static final int DIGEST_BYTES = 32;
-    private static final int FOOTER_BYTES = Long.BYTES + DIGEST_BYTES + MAGIC.length;
-    private static final int BUFFER_BYTES = 1 << 16;
+    private static final ChecksummedFormat FILE = new ChecksummedFormat("snapshot", 0x89_52_45_47_53_4E_41_50L, 1);
     private static final String UNFINISHED = ".unfinished";
 
     private SnapshotFile() {}
@@ -58,7 +44,9 @@ public final class SnapshotFile {
                     StandardOpenOption.CREATE,
                     StandardOpenOption.TRUNCATE_EXISTING,
                     StandardOpenOption.WRITE)) {
-                writeContent(channel, image, clusterId);
+                OutputStream out =
+                        new PeriodicFsyncStream(Channels.newOutputStream(channel), () -> channel.force(false));
+                FILE.write(out, content -> StateImageCodec.write(image, clusterId, content));
                 channel.force(true);
                 length = channel.size();
             }
@@ -68,19 +56,6 @@ public final class SnapshotFile {
         }
         force(directoryOf(target), StandardOpenOption.READ);
         return length;
-    }
-
-    private static void writeContent(FileChannel channel, StateImage image, String clusterId) throws IOException {
-        MessageDigest digest = sha256();
-        OutputStream out = new PeriodicFsyncStream(Channels.newOutputStream(channel), () -> channel.force(false));
-        DigestOutputStream digested = new DigestOutputStream(out, digest);
-        digested.write(MAGIC);
-        digested.write(ByteBuffer.allocate(Integer.BYTES).putInt(VERSION).array());
-        StateImageCodec.write(image, clusterId, digested);
-        digested.write(
-                ByteBuffer.allocate(Long.BYTES).putLong(channel.position()).array());
-        out.write(digest.digest());
-        out.write(MAGIC);
     }
 
     /**
@@ -101,7 +76,7 @@ public final class SnapshotFile {
     public static boolean isIntact(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             requireMinimumSize(channel.size());
-            verifyFooter(channel);
+            FILE.verifyFooter(channel);
             return true;
         } catch (CorruptSnapshotException e) {
             return false;
@@ -145,57 +120,12 @@ public final class SnapshotFile {
 
     private static void verify(FileChannel channel) throws IOException {
         requireMinimumSize(channel.size());
-        ByteBuffer header = read(channel, 0, HEADER_BYTES);
-        if (!startsWithMagic(header)) {
-            throw new CorruptSnapshotException("not a snapshot file: invalid magic number in the header");
-        }
-        int version = header.getInt();
-        if (version != VERSION) {
+        int version = FILE.readVersion(channel);
+        if (version != FILE.version()) {
             throw new CorruptSnapshotException("version: " + Integer.toUnsignedString(version) + " (expected: "
-                    + VERSION + "; a newer format requires a newer node version)");
+                    + FILE.version() + "; a newer format requires a newer node version)");
         }
-        verifyFooter(channel);
-    }
-
-    private static void verifyFooter(FileChannel channel) throws IOException {
-        long size = channel.size();
-        ByteBuffer footer = read(channel, size - FOOTER_BYTES, FOOTER_BYTES);
-        long length = footer.getLong();
-        byte[] digest = new byte[DIGEST_BYTES];
-        footer.get(digest);
-        if (!startsWithMagic(footer)) {
-            throw new CorruptSnapshotException("invalid snapshot footer: the file is truncated or corrupt");
-        }
-        if (length != size - FOOTER_BYTES) {
-            throw new CorruptSnapshotException("length: " + (size - FOOTER_BYTES) + " (expected: " + length + ')');
-        }
-        if (!Arrays.equals(digest, digest(channel, length + Long.BYTES))) {
-            throw new CorruptSnapshotException("SHA-256 checksum mismatch: the file is corrupt");
-        }
-    }
-
-    private static boolean startsWithMagic(ByteBuffer bytes) {
-        byte[] start = new byte[MAGIC.length];
-        bytes.get(start);
-        return Arrays.equals(start, MAGIC);
-    }
-
-    private static byte[] digest(FileChannel channel, long length) throws IOException {
-        MessageDigest digest = sha256();
-        for (long position = 0; position < length; position += BUFFER_BYTES) {
-            digest.update(read(channel, position, (int) Math.min(BUFFER_BYTES, length - position)));
-        }
-        return digest.digest();
-    }
-
-    private static ByteBuffer read(FileChannel channel, long position, int length) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(length);
-        while (bytes.hasRemaining()) {
-            if (channel.read(bytes, position + bytes.position()) < 0) {
-                throw new CorruptSnapshotException("unexpected end of file at offset " + (position + bytes.position()));
-            }
-        }
-        return bytes.flip();
+        FILE.verifyFooter(channel);
     }
 
     /**
@@ -233,14 +163,6 @@ public final class SnapshotFile {
             for (Path file : files) {
                 Files.deleteIfExists(file);
             }
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
         }
     }
 }
