@@ -69,6 +69,53 @@ class ArchitectureTest {
         datadir:     core codec config fault membership net peer raft replication storage
         """;
 
+    /** Each package of the core, and all others that it may use. The kernel uses no domain, and only {@code state} assembles them. */
+    private static final String CORE_DEPENDENCIES = """
+        common:
+        permission: common
+        command:    common permission
+        kernel:     common permission command
+        access:     common permission command kernel
+        lease:      common permission command kernel
+        catalog:    common permission command kernel lease
+        cluster:    common permission command kernel lease
+        change:     common catalog
+        state:      common permission command kernel access lease catalog cluster change
+        view:       common permission command kernel access lease catalog cluster state
+        """;
+
+    @ArchTest
+    static void corePackagesUseOnlyTheirAllowedDependencies(JavaClasses node) {
+        Stream.Builder<String> known = Stream.builder();
+        for (String line : CORE_DEPENDENCIES.lines().toList()) {
+            String[] allowed = Arrays.stream(line.split("[: ]+"))
+                    .map(name -> NODE + "core." + name + "..")
+                    .toArray(String[]::new);
+            known.add(allowed[0]);
+            noClasses()
+                    .that()
+                    .resideInAPackage(allowed[0])
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage(NODE + ".").and(not(resideInAnyPackage(allowed))))
+                    .check(node);
+        }
+        classes()
+                .that()
+                .resideInAPackage(NODE + "core.*..")
+                .should()
+                .resideInAnyPackage(known.build().toArray(String[]::new))
+                .check(node);
+    }
+
+    @ArchTest
+    static final ArchRule onlyTheCoreUsesMutableState = noClasses()
+            .that()
+            .resideOutsideOfPackages(NODE + "core..state..", NODE + "core.kernel..")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(NODE + "core..")
+                    .and(nameMatching(".*(Domain|Table|Handlers?|ApplyContext|FingerprintedMap)")))
+            .because("only apply changes the state; all other code reads an immutable image");
+
     @ArchTest
     static void packagesUseOnlyTheirAllowedDependencies(JavaClasses node) {
         Stream.Builder<String> known = Stream.<String>builder().add("boot");
@@ -91,7 +138,9 @@ class ArchitectureTest {
 
     @ArchTest
     static void packagesAreFreeOfCycles(JavaClasses node) {
-        for (String slice : new String[] {"(*)..", "protocol.(*)..", "raft.(**)", "api.(**)", "net.(**)"}) {
+        for (String slice :
+                new String[] {"(*)..", "core.(**)", "codec.(**)", "protocol.(*)..", "raft.(**)", "api.(**)", "net.(**)"
+                }) {
             slices().matching(NODE + slice)
                     .should()
                     .beFreeOfCycles()

@@ -1,45 +1,62 @@
 package io.serviceregistry.node.codec;
 
+import static io.serviceregistry.node.codec.FieldChecks.corrupt;
+import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
+import static io.serviceregistry.node.codec.FieldChecks.text;
+
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
-import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.proto.log.v1.AccessRecord;
-import io.serviceregistry.proto.log.v1.DeedRecord;
 import io.serviceregistry.proto.log.v1.GrantRecord;
+import io.serviceregistry.proto.log.v1.Identity;
+import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
+import io.serviceregistry.proto.log.v1.Rule;
 import java.util.List;
 import org.pcollections.TreePMap;
 
-/** Converts caller identities, grants and history records to and from protobuf, following the rules of {@link CommandCodec}. */
+/** Converts caller identities, and the commands and snapshot records of the access control domain, to and from protobuf. */
 final class AccessCodec {
     private AccessCodec() {}
 
-    static io.serviceregistry.proto.log.v1.Identity toProto(CallerIdentity caller) {
-        var proto = io.serviceregistry.proto.log.v1.Identity.newBuilder()
-                .setToken(FieldChecks.text(caller.token(), "token"))
-                .setTokenHash(FieldChecks.text(caller.tokenHash(), "tokenHash"))
-                .setAddress(FieldChecks.text(caller.address(), "address"));
-        caller.names().forEach(name -> proto.addNames(FieldChecks.text(name, "name")));
-        return proto.build();
+    static void register(CommandFormats formats) {
+        formats.encoder(SetGrant.class, AccessCodec::encodeSetGrant);
+        formats.decoder(CommandCase.SET_GRANT, LoggedCommand::getSetGrant, AccessCodec::setGrant);
+        formats.encoder(
+                RevokeGrant.class,
+                (command, out) -> out.getRevokeGrantBuilder().setWho(text(command.principal(), "who")));
+        formats.decoder(
+                CommandCase.REVOKE_GRANT, LoggedCommand::getRevokeGrant, proto -> new RevokeGrant(proto.getWho()));
+        formats.encoder(
+                SetClosed.class, (command, out) -> out.getSetClosedBuilder().setClosed(command.enforced()));
+        formats.decoder(CommandCase.SET_CLOSED, LoggedCommand::getSetClosed, proto -> new SetClosed(proto.getClosed()));
     }
 
-    static io.serviceregistry.proto.log.v1.SetGrant toProto(SetGrant command) {
-        var proto = io.serviceregistry.proto.log.v1.SetGrant.newBuilder()
-                .setWho(FieldChecks.text(command.principal(), "who"))
+    private static void encodeSetGrant(SetGrant command, LoggedCommand.Builder out) {
+        var proto = out.getSetGrantBuilder()
+                .setWho(text(command.principal(), "who"))
                 .addAllRules(toProto(command.rules()))
-                .setTokenHash(FieldChecks.text(command.tokenHash(), "tokenHash"));
+                .setTokenHash(text(command.tokenHash(), "tokenHash"));
         if (command.note() != null) {
-            proto.setNote(FieldChecks.text(command.note(), "note"));
+            proto.setNote(text(command.note(), "note"));
         }
         if (command.expiresAfterMillis() != null) {
             proto.setExpiresAfterMillis(command.expiresAfterMillis());
         }
+    }
+
+    static Identity toProto(CallerIdentity caller) {
+        var proto = Identity.newBuilder()
+                .setToken(text(caller.token(), "token"))
+                .setTokenHash(text(caller.tokenHash(), "tokenHash"))
+                .setAddress(text(caller.address(), "address"));
+        caller.names().forEach(name -> proto.addNames(text(name, "name")));
         return proto.build();
     }
 
@@ -60,37 +77,23 @@ final class AccessCodec {
                 .build();
     }
 
-    static DeedRecord toProto(HistoryRecord historyRecord) {
-        return DeedRecord.newBuilder()
-                .setNumber(historyRecord.number())
-                .setRevision(historyRecord.revision())
-                .setWallMillis(historyRecord.wallMillis())
-                .setKey(ModelCodec.toProto(historyRecord.key()))
-                .setReason(historyRecord.reason().number())
-                .setCaller(historyRecord.caller())
-                .setAddress(historyRecord.address())
-                .setDetail(historyRecord.detail())
-                .build();
-    }
-
-    private static List<io.serviceregistry.proto.log.v1.Rule> toProto(List<AccessRule> rules) {
+    private static List<Rule> toProto(List<AccessRule> rules) {
         return rules.stream()
-                .map(rule -> io.serviceregistry.proto.log.v1.Rule.newBuilder()
+                .map(rule -> Rule.newBuilder()
                         .addAllVerbs(
                                 rule.verbs().stream().map(AccessVerb::number).toList())
-                        .setNamespace(FieldChecks.text(rule.namespace(), "namespace"))
-                        .setService(FieldChecks.text(rule.service(), "service"))
+                        .setNamespace(text(rule.namespace(), "namespace"))
+                        .setService(text(rule.service(), "service"))
                         .build())
                 .toList();
     }
 
-    static CallerIdentity identity(io.serviceregistry.proto.log.v1.Identity proto) {
-        FieldChecks.rejectUnknown(proto);
+    static CallerIdentity identity(Identity proto) {
+        rejectUnknown(proto);
         return new CallerIdentity(proto.getNamesList(), proto.getToken(), proto.getTokenHash(), proto.getAddress());
     }
 
-    static SetGrant setGrant(io.serviceregistry.proto.log.v1.SetGrant proto) {
-        FieldChecks.rejectUnknown(proto);
+    private static SetGrant setGrant(io.serviceregistry.proto.log.v1.SetGrant proto) {
         return new SetGrant(
                 proto.getWho(),
                 proto.getRulesList().stream().map(AccessCodec::rule).toList(),
@@ -99,23 +102,13 @@ final class AccessCodec {
                 proto.getTokenHash());
     }
 
-    static RevokeGrant revokeGrant(io.serviceregistry.proto.log.v1.RevokeGrant proto) {
-        FieldChecks.rejectUnknown(proto);
-        return new RevokeGrant(proto.getWho());
-    }
-
-    static SetClosed setClosed(io.serviceregistry.proto.log.v1.SetClosed proto) {
-        FieldChecks.rejectUnknown(proto);
-        return new SetClosed(proto.getClosed());
-    }
-
     static AccessPolicy access(AccessRecord proto, TreePMap<String, Grant> grants) {
-        FieldChecks.rejectUnknown(proto);
+        rejectUnknown(proto);
         return new AccessPolicy(proto.getClosed(), proto.getRevision(), grants);
     }
 
     static Grant grant(GrantRecord proto) {
-        FieldChecks.rejectUnknown(proto);
+        rejectUnknown(proto);
         return new Grant(
                 proto.getWho(),
                 proto.getRulesList().stream().map(AccessCodec::rule).toList(),
@@ -124,29 +117,11 @@ final class AccessCodec {
                 proto.getTokenHash());
     }
 
-    static HistoryRecord historyRecord(DeedRecord proto, ValueInterner shared) {
-        FieldChecks.rejectUnknown(proto);
-        FieldChecks.require(proto.hasKey(), proto, "key");
-        InstanceKey key = ModelCodec.key(proto.getKey());
-        return new HistoryRecord(
-                proto.getNumber(),
-                proto.getRevision(),
-                proto.getWallMillis(),
-                InstanceKey.of(
-                        shared.text(key.service().namespace()),
-                        shared.text(key.service().service()),
-                        key.instanceId()),
-                SnapshotRecordCodec.reason(proto.getReason(), proto),
-                shared.text(proto.getCaller()),
-                shared.text(proto.getAddress()),
-                shared.text(proto.getDetail()));
-    }
-
-    private static AccessRule rule(io.serviceregistry.proto.log.v1.Rule proto) {
-        FieldChecks.rejectUnknown(proto);
+    private static AccessRule rule(Rule proto) {
+        rejectUnknown(proto);
         List<AccessVerb> verbs = proto.getVerbsList().stream()
                 .map(number -> AccessVerb.find(number)
-                        .orElseThrow(() -> FieldChecks.corrupt(proto, "verb: " + number + " (expected: a known one)")))
+                        .orElseThrow(() -> corrupt(proto, "verb: " + number + " (expected: a known one)")))
                 .toList();
         return new AccessRule(verbs, proto.getNamespace(), proto.getService());
     }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.codec;
 
 import com.google.protobuf.Message;
 import java.util.Comparator;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,23 @@ final class FieldChecks {
         if (!present) {
             throw corrupt(message, field + " is missing");
         }
+    }
+
+    /** Rejects a message that has more than {@code max} elements in a repeated field. */
+    static void requireAtMost(int max, int count, Message message, String elements) {
+        if (count > max) {
+            throw corrupt(message, count + " " + elements + " (expected: <= " + max + ')');
+        }
+    }
+
+    /** Returns the enum constant that is stored as the given number, and rejects the message if there is none. */
+    static <E> E byNumber(E[] constants, ToIntFunction<E> numberOf, int number, Message message, String field) {
+        for (E constant : constants) {
+            if (numberOf.applyAsInt(constant) == number) {
+                return constant;
+            }
+        }
+        throw corrupt(message, field + ": " + number + " (expected: a known one)");
     }
 
     /** Rejects a key that is not greater than the previous key, which is null for the first key. */

@@ -6,7 +6,6 @@ import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.proto.log.v1.MetadataEntry;
 import java.util.ArrayList;
@@ -174,31 +173,5 @@ final class ModelCodec {
             case STATUS_DRAINING -> DeclaredStatus.DRAINING;
             case UNRECOGNIZED -> throw new CorruptLogException(where + ": status is unknown (expected: 1..5)");
         };
-    }
-
-    static io.serviceregistry.proto.log.v1.ClusterSettings toProto(ClusterSettings settings) {
-        return io.serviceregistry.proto.log.v1.ClusterSettings.newBuilder()
-                .setGraceMillis(settings.graceMillis())
-                .setRequestWindowMillis(settings.requestWindowMillis())
-                .setMaxRememberedRequests(settings.maxStoredRequests())
-                .setMaxInstancesPerService(settings.maxInstancesPerService())
-                .setMaxInstances(settings.maxInstances())
-                .setStormPercent(settings.massExpiryPercent())
-                .setStormMinLapses(settings.massExpiryMinLeases())
-                .setMaxHoldMillis(settings.maxPreservationMillis())
-                .build();
-    }
-
-    static ClusterSettings settings(io.serviceregistry.proto.log.v1.ClusterSettings proto) {
-        FieldChecks.rejectUnknown(proto);
-        return new ClusterSettings(
-                proto.getGraceMillis(),
-                proto.getRequestWindowMillis(),
-                proto.getMaxRememberedRequests(),
-                proto.getMaxInstancesPerService(),
-                proto.getMaxInstances(),
-                proto.getStormPercent(),
-                proto.getStormMinLapses(),
-                proto.getMaxHoldMillis());
     }
 }

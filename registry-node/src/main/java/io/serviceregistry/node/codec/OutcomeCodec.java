@@ -1,7 +1,13 @@
 package io.serviceregistry.node.codec;
 
+import static io.serviceregistry.node.codec.FieldChecks.byNumber;
+import static io.serviceregistry.node.codec.FieldChecks.corrupt;
+import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
+import static io.serviceregistry.node.codec.FieldChecks.require;
+
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.Rejected;
 import io.serviceregistry.proto.log.v1.Renewed;
 
@@ -11,8 +17,8 @@ public final class OutcomeCodec {
 
     private OutcomeCodec() {}
 
-    public static io.serviceregistry.proto.log.v1.Outcome toProto(CommandOutcome outcome) {
-        io.serviceregistry.proto.log.v1.Outcome.Builder proto = io.serviceregistry.proto.log.v1.Outcome.newBuilder();
+    public static Outcome toProto(CommandOutcome outcome) {
+        var proto = Outcome.newBuilder();
         if (outcome instanceof CommandOutcome.Registered registered) {
             proto.setRegisteredLeaseId(registered.leaseId());
         } else if (outcome instanceof CommandOutcome.Updated updated) {
@@ -33,33 +39,29 @@ public final class OutcomeCodec {
         return proto.build();
     }
 
-    public static CommandOutcome fromProto(io.serviceregistry.proto.log.v1.Outcome proto) {
-        FieldChecks.rejectUnknown(proto);
+    public static CommandOutcome fromProto(Outcome proto) {
+        rejectUnknown(proto);
         return switch (proto.getOutcomeCase()) {
             case REGISTERED_LEASE_ID -> new CommandOutcome.Registered(proto.getRegisteredLeaseId());
             case UPDATED_REVISION -> new CommandOutcome.Updated(proto.getUpdatedRevision());
             case DONE -> {
-                FieldChecks.require(proto.getDone(), proto, "done: true");
+                require(proto.getDone(), proto, "done: true");
                 yield CommandOutcome.DONE;
             }
             case REJECTED -> rejected(proto.getRejected());
             case RENEWED -> renewed(proto.getRenewed());
-            case OUTCOME_NOT_SET -> throw FieldChecks.corrupt(proto, "outcome is missing");
+            case OUTCOME_NOT_SET -> throw corrupt(proto, "outcome is missing");
         };
     }
 
     private static CommandOutcome rejected(Rejected proto) {
-        FieldChecks.rejectUnknown(proto);
-        for (RejectionReason reason : REJECTIONS) {
-            if (reason.number() == proto.getReason()) {
-                return new CommandOutcome.Rejected(reason, proto.getDetail());
-            }
-        }
-        throw FieldChecks.corrupt(proto, "reason: " + proto.getReason() + " (expected: a known one)");
+        rejectUnknown(proto);
+        RejectionReason reason = byNumber(REJECTIONS, RejectionReason::number, proto.getReason(), proto, "reason");
+        return new CommandOutcome.Rejected(reason, proto.getDetail());
     }
 
     private static CommandOutcome renewed(Renewed proto) {
-        FieldChecks.rejectUnknown(proto);
+        rejectUnknown(proto);
         return new CommandOutcome.Renewed(proto.getRecoveredList(), proto.getReplacedList(), proto.getUnknownList());
     }
 }

@@ -1,5 +1,9 @@
 package io.serviceregistry.node.codec;
 
+import static io.serviceregistry.node.codec.FieldChecks.corrupt;
+import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
+import static io.serviceregistry.node.codec.FieldChecks.text;
+
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ZoneKey;
@@ -25,31 +29,31 @@ final class OverrideScopeCodec {
                 instance -> mustBe(scope, "a service or a zone"),
                 service -> WideScope.newBuilder()
                         .setService(io.serviceregistry.proto.log.v1.ServiceKey.newBuilder()
-                                .setNamespace(FieldChecks.text(service.namespace(), "namespace"))
-                                .setService(FieldChecks.text(service.service(), "service")))
+                                .setNamespace(text(service.namespace(), "namespace"))
+                                .setService(text(service.service(), "service")))
                         .build(),
                 zone -> WideScope.newBuilder()
                         .setZone(io.serviceregistry.proto.log.v1.ZoneKey.newBuilder()
-                                .setNamespace(FieldChecks.text(zone.namespace(), "namespace"))
-                                .setZone(FieldChecks.text(zone.zone(), "zone")))
+                                .setNamespace(text(zone.namespace(), "namespace"))
+                                .setZone(text(zone.zone(), "zone")))
                         .build());
     }
 
     /** Decodes a service or zone scope. */
     static OverrideScope wide(WideScope proto) {
-        FieldChecks.rejectUnknown(proto);
+        rejectUnknown(proto);
         return switch (proto.getScopeCase()) {
             case SERVICE -> {
-                FieldChecks.rejectUnknown(proto.getService());
+                rejectUnknown(proto.getService());
                 yield OverrideScope.of(new ServiceKey(
                         proto.getService().getNamespace(), proto.getService().getService()));
             }
             case ZONE -> {
-                FieldChecks.rejectUnknown(proto.getZone());
+                rejectUnknown(proto.getZone());
                 yield OverrideScope.of(new ZoneKey(
                         proto.getZone().getNamespace(), proto.getZone().getZone()));
             }
-            case SCOPE_NOT_SET -> throw FieldChecks.corrupt(proto, "scope is missing");
+            case SCOPE_NOT_SET -> throw corrupt(proto, "scope is missing");
         };
     }
 

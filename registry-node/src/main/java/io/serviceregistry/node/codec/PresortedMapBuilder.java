@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -21,6 +22,11 @@ import org.pcollections.TreePMap;
 final class PresortedMapBuilder<K extends Comparable<? super K>, V> extends AbstractMap<K, V>
         implements SortedMap<K, V> {
     private final List<Map.Entry<K, V>> entries = new ArrayList<>();
+    private final Function<V, K> keyOf;
+
+    PresortedMapBuilder(Function<V, K> keyOf) {
+        this.keyOf = keyOf;
+    }
 
     /**
      * Appends an entry to the map.
@@ -28,7 +34,8 @@ final class PresortedMapBuilder<K extends Comparable<? super K>, V> extends Abst
      * @param proto the message to name in an error
      * @throws CorruptLogException if the key is not greater than all previous keys
      */
-    void append(K key, V value, Message proto) {
+    void append(V value, Message proto) {
+        K key = keyOf.apply(value);
         FieldChecks.requireAscending(entries.isEmpty() ? null : lastKey(), key, proto, "key");
         entries.add(Map.entry(key, value));
     }

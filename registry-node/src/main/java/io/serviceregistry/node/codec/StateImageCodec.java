@@ -4,20 +4,9 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.access.AccessPolicy;
-import io.serviceregistry.node.core.access.Grant;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
-import io.serviceregistry.node.core.catalog.Instance;
-import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
-import io.serviceregistry.node.core.kernel.ClientSession;
-import io.serviceregistry.node.core.kernel.CompletedRequest;
-import io.serviceregistry.node.core.lease.Lease;
-import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.SnapshotEnd;
@@ -25,12 +14,14 @@ import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Encodes and decodes the replicated state as a stream of length-prefixed records, in the canonical order defined in snapshot.proto. Equal
  * states give equal bytes on every machine.
  *
- * <p>The only integrity checks in the stream are the state digest and the record count; {@link SnapshotFile} adds a checksum. Thread-safe.
+ * <p>The only integrity checks in the stream are the state digest and the record count; {@code SnapshotFile} adds a checksum. Thread-safe.
  * A state image is immutable, so the registry keeps applying commands while it is written.
  */
 public final class StateImageCodec {
@@ -44,50 +35,35 @@ public final class StateImageCodec {
     /** Writes a state image. Does not close the stream. */
     public static void write(StateImage image, String clusterId, OutputStream out) throws IOException {
         Writer writer = new Writer(CodedOutputStream.newInstance(out, BUFFER_BYTES));
-        writer.write(SnapshotRecord.newBuilder().setHeader(SnapshotRecordCodec.header(image, clusterId)));
+        writer.write(next().setHeader(KernelCodec.header(image, clusterId)));
         for (Service service : image.services().values()) {
-            writer.write(SnapshotRecord.newBuilder().setService(SnapshotRecordCodec.toProto(service)));
-            for (Instance instance : service.instances().values()) {
-                writer.write(SnapshotRecord.newBuilder().setInstance(SnapshotRecordCodec.toProto(instance)));
-            }
+            writer.write(next().setService(CatalogRecordCodec.toProto(service)));
+            writer.writeAll(service.instances(), row -> next().setInstance(CatalogRecordCodec.toProto(row)));
         }
-        for (Lease lease : image.leases().values()) {
-            writer.write(SnapshotRecord.newBuilder().setLease(SnapshotRecordCodec.toProto(lease)));
-        }
-        for (StatusOverride override : image.overrides().values()) {
-            writer.write(
-                    override.scope().isWide()
-                            ? SnapshotRecord.newBuilder().setWideOverride(SnapshotRecordCodec.toWideProto(override))
-                            : SnapshotRecord.newBuilder().setOverride(SnapshotRecordCodec.toProto(override)));
-        }
-        for (RecentExpiry expiry : image.expiries().values()) {
-            writer.write(SnapshotRecord.newBuilder().setLapse(SnapshotRecordCodec.toProto(expiry)));
-        }
-        for (PreservedService preserved : image.preserved().values()) {
-            writer.write(SnapshotRecord.newBuilder().setHold(SnapshotRecordCodec.toProto(preserved)));
-        }
-        for (ClientSession client : image.clients().values()) {
-            writer.write(SnapshotRecord.newBuilder().setClient(SnapshotRecordCodec.toProto(client)));
-        }
-        for (CompletedRequest request : image.requests().values()) {
-            writer.write(SnapshotRecord.newBuilder().setRequest(SnapshotRecordCodec.toProto(request)));
-        }
-        for (ReplacedLease lease : image.replacedLeases().values()) {
-            writer.write(SnapshotRecord.newBuilder().setReplacedLease(SnapshotRecordCodec.toProto(lease)));
-        }
+        writer.writeAll(image.leases(), row -> next().setLease(LeaseCodec.toProto(row)));
+        writer.writeAll(
+                image.overrides(),
+                row -> row.scope().isWide()
+                        ? next().setWideOverride(CatalogRecordCodec.toWideProto(row))
+                        : next().setOverride(CatalogRecordCodec.toProto(row)));
+        writer.writeAll(image.expiries(), row -> next().setLapse(CatalogRecordCodec.toProto(row)));
+        writer.writeAll(image.preserved(), row -> next().setHold(CatalogRecordCodec.toProto(row)));
+        writer.writeAll(image.clients(), row -> next().setClient(KernelCodec.toProto(row)));
+        writer.writeAll(image.requests(), row -> next().setRequest(KernelCodec.toProto(row)));
+        writer.writeAll(image.replacedLeases(), row -> next().setReplacedLease(LeaseCodec.toProto(row)));
         if (!image.comparison().equals(DigestComparison.NONE)) {
-            writer.write(SnapshotRecord.newBuilder().setAgreement(SnapshotRecordCodec.toProto(image.comparison())));
+            writer.write(next().setAgreement(ClusterCodec.toProto(image.comparison())));
         }
         if (!image.access().equals(AccessPolicy.INITIAL)) {
-            writer.write(SnapshotRecord.newBuilder().setAccess(AccessCodec.toProto(image.access())));
+            writer.write(next().setAccess(AccessCodec.toProto(image.access())));
         }
-        for (Grant grant : image.access().grants().values()) {
-            writer.write(SnapshotRecord.newBuilder().setGrant(AccessCodec.toProto(grant)));
-        }
-        for (HistoryRecord entry : image.history().values()) {
-            writer.write(SnapshotRecord.newBuilder().setDeed(AccessCodec.toProto(entry)));
-        }
+        writer.writeAll(image.access().grants(), row -> next().setGrant(AccessCodec.toProto(row)));
+        writer.writeAll(image.history(), row -> next().setDeed(CatalogRecordCodec.toProto(row)));
         writer.end();
+    }
+
+    private static SnapshotRecord.Builder next() {
+        return SnapshotRecord.newBuilder();
     }
 
     /**
@@ -132,8 +108,14 @@ public final class StateImageCodec {
             records++;
         }
 
+        <V> void writeAll(Map<?, V> table, Function<V, SnapshotRecord.Builder> encoder) throws IOException {
+            for (V row : table.values()) {
+                write(encoder.apply(row));
+            }
+        }
+
         void end() throws IOException {
-            write(SnapshotRecord.newBuilder().setEnd(SnapshotEnd.newBuilder().setRecords(records)));
+            write(next().setEnd(SnapshotEnd.newBuilder().setRecords(records)));
             out.flush();
         }
     }

@@ -1,5 +1,8 @@
 package io.serviceregistry.node.codec;
 
+import static io.serviceregistry.node.codec.FieldChecks.corrupt;
+import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
+
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.catalog.HistoryRecord;
 import io.serviceregistry.node.core.catalog.Instance;
@@ -20,9 +23,6 @@ import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.AccessRecord;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
-import io.serviceregistry.proto.log.v1.LeaseRecord;
-import io.serviceregistry.proto.log.v1.ReplacedLeaseRecord;
-import io.serviceregistry.proto.log.v1.RequestRecord;
 import io.serviceregistry.proto.log.v1.ServiceRecord;
 import io.serviceregistry.proto.log.v1.SnapshotEnd;
 import io.serviceregistry.proto.log.v1.SnapshotHeader;
@@ -41,17 +41,21 @@ import org.pcollections.TreePMap;
 final class StateImageReader {
     private final String expectedClusterId;
     private final ValueInterner interner = new ValueInterner();
-    private final PresortedMapBuilder<ServiceKey, Service> services = new PresortedMapBuilder<>();
+    private final PresortedMapBuilder<ServiceKey, Service> services = new PresortedMapBuilder<>(Service::key);
     private final Map<Long, InstanceKey> keysByLease = new HashMap<>();
-    private final PresortedMapBuilder<Long, Lease> leases = new PresortedMapBuilder<>();
-    private final PresortedMapBuilder<OverrideScope, StatusOverride> overrides = new PresortedMapBuilder<>();
-    private final PresortedMapBuilder<Long, RecentExpiry> expiries = new PresortedMapBuilder<>();
-    private final PresortedMapBuilder<ServiceKey, PreservedService> preserved = new PresortedMapBuilder<>();
-    private final PresortedMapBuilder<String, ClientSession> clients = new PresortedMapBuilder<>();
-    private final PresortedMapBuilder<CompletedRequest.Key, CompletedRequest> requests = new PresortedMapBuilder<>();
-    private final PresortedMapBuilder<Long, ReplacedLease> replacedLeases = new PresortedMapBuilder<>();
-    private final PresortedMapBuilder<String, Grant> grants = new PresortedMapBuilder<>();
-    private final PresortedMapBuilder<Long, HistoryRecord> history = new PresortedMapBuilder<>();
+    private final PresortedMapBuilder<Long, Lease> leases = new PresortedMapBuilder<>(Lease::id);
+    private final PresortedMapBuilder<OverrideScope, StatusOverride> overrides =
+            new PresortedMapBuilder<>(StatusOverride::scope);
+    private final PresortedMapBuilder<Long, RecentExpiry> expiries = new PresortedMapBuilder<>(RecentExpiry::leaseId);
+    private final PresortedMapBuilder<ServiceKey, PreservedService> preserved =
+            new PresortedMapBuilder<>(PreservedService::service);
+    private final PresortedMapBuilder<String, ClientSession> clients = new PresortedMapBuilder<>(ClientSession::id);
+    private final PresortedMapBuilder<CompletedRequest.Key, CompletedRequest> requests =
+            new PresortedMapBuilder<>(CompletedRequest::key);
+    private final PresortedMapBuilder<Long, ReplacedLease> replacedLeases =
+            new PresortedMapBuilder<>(ReplacedLease::id);
+    private final PresortedMapBuilder<String, Grant> grants = new PresortedMapBuilder<>(Grant::principal);
+    private final PresortedMapBuilder<Long, HistoryRecord> history = new PresortedMapBuilder<>(HistoryRecord::number);
     private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable PendingService pending;
@@ -80,9 +84,9 @@ final class StateImageReader {
         int next = section(proto);
         boolean once = proto.hasHeader() || proto.hasAgreement() || proto.hasAccess() || proto.hasEnd();
         if ((records == 0) != proto.hasHeader() || next < section || (once && next == section)) {
-            throw FieldChecks.corrupt(proto, proto.getRecordCase() + " is out of order");
+            throw corrupt(proto, proto.getRecordCase() + " is out of order");
         }
-        FieldChecks.rejectUnknown(proto);
+        rejectUnknown(proto);
         if (proto.hasService() || next > section) {
             closeService();
         }
@@ -109,74 +113,67 @@ final class StateImageReader {
             case GRANT -> 13;
             case DEED -> 14;
             case END -> 15;
-            case RECORD_NOT_SET -> throw FieldChecks.corrupt(proto, "record is missing");
+            case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         };
     }
 
     private void add(SnapshotRecord proto) {
         switch (proto.getRecordCase()) {
             case HEADER -> readHeader(proto.getHeader());
-            case SERVICE -> openService(proto.getService());
+            case SERVICE ->
+                pending = new PendingService(
+                        CatalogRecordCodec.service(proto.getService()),
+                        proto.getService().getModifiedRevision());
             case INSTANCE -> addInstance(proto.getInstance());
-            case LEASE -> addLease(proto.getLease());
-            case OVERRIDE -> {
-                StatusOverride override = SnapshotRecordCodec.override(proto.getOverride());
-                overrides.append(override.scope(), override, proto);
-            }
-            case WIDE_OVERRIDE -> {
-                StatusOverride override = SnapshotRecordCodec.override(proto.getWideOverride());
-                overrides.append(override.scope(), override, proto);
-            }
-            case LAPSE -> {
-                RecentExpiry expiry = SnapshotRecordCodec.expiry(proto.getLapse());
-                expiries.append(expiry.leaseId(), expiry, proto);
-            }
-            case HOLD -> {
-                PreservedService hold = SnapshotRecordCodec.preserved(proto.getHold());
-                preserved.append(hold.service(), hold, proto);
-            }
+            case LEASE ->
+                leases.append(
+                        LeaseCodec.lease(
+                                proto.getLease(),
+                                keysByLease.get(proto.getLease().getLeaseId())),
+                        proto.getLease());
+            case OVERRIDE -> overrides.append(CatalogRecordCodec.override(proto.getOverride()), proto);
+            case WIDE_OVERRIDE -> overrides.append(CatalogRecordCodec.override(proto.getWideOverride()), proto);
+            case LAPSE -> expiries.append(CatalogRecordCodec.expiry(proto.getLapse()), proto);
+            case HOLD -> preserved.append(CatalogRecordCodec.preserved(proto.getHold()), proto);
             case CLIENT -> {
-                ClientSession client = SnapshotRecordCodec.client(proto.getClient());
-                clients.append(client.id(), client, proto);
+                ClientSession client = KernelCodec.client(proto.getClient());
+                clients.append(client, proto);
                 clientIds.put(client.id(), client.id());
             }
-            case REQUEST -> addRequest(proto.getRequest());
-            case REPLACED_LEASE -> addReplacedLease(proto.getReplacedLease());
-            case AGREEMENT -> comparison = SnapshotRecordCodec.comparison(proto.getAgreement());
+            case REQUEST -> {
+                String id = proto.getRequest().getClientId();
+                requests.append(
+                        KernelCodec.request(proto.getRequest(), clientIds.getOrDefault(id, id)), proto.getRequest());
+            }
+            case REPLACED_LEASE -> replacedLeases.append(LeaseCodec.replacedLease(proto.getReplacedLease()), proto);
+            case AGREEMENT -> comparison = ClusterCodec.comparison(proto.getAgreement());
             case ACCESS -> access = proto.getAccess();
-            case GRANT -> grants.append(proto.getGrant().getWho(), AccessCodec.grant(proto.getGrant()), proto);
-            case DEED ->
-                history.append(
-                        proto.getDeed().getNumber(), AccessCodec.historyRecord(proto.getDeed(), interner), proto);
+            case GRANT -> grants.append(AccessCodec.grant(proto.getGrant()), proto);
+            case DEED -> history.append(CatalogRecordCodec.historyRecord(proto.getDeed(), interner), proto);
             case END -> end(proto.getEnd());
-            case RECORD_NOT_SET -> throw FieldChecks.corrupt(proto, "record is missing");
+            case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         }
     }
 
     private void readHeader(SnapshotHeader proto) {
         if (proto.getFormat() != StateImageCodec.FORMAT) {
-            throw FieldChecks.corrupt(
+            throw corrupt(
                     proto,
                     "format: " + Integer.toUnsignedString(proto.getFormat()) + " (expected: " + StateImageCodec.FORMAT
                             + "; a newer format requires a newer node version)");
         }
         if (!proto.getClusterId().equals(expectedClusterId)) {
-            throw FieldChecks.corrupt(
-                    proto, "cluster: " + proto.getClusterId() + " (expected: " + expectedClusterId + ')');
+            throw corrupt(proto, "cluster: " + proto.getClusterId() + " (expected: " + expectedClusterId + ')');
         }
         header = proto;
     }
 
-    private void openService(ServiceRecord proto) {
-        pending = new PendingService(SnapshotRecordCodec.service(proto), proto.getModifiedRevision());
-    }
-
     private void addInstance(InstanceRecord proto) {
         if (pending == null) {
-            throw FieldChecks.corrupt(proto, "its service is missing");
+            throw corrupt(proto, "its service is missing");
         }
-        Instance instance = SnapshotRecordCodec.instance(proto, pending.key, interner);
-        pending.instances.append(instance.key().instanceId(), instance, proto);
+        Instance instance = CatalogRecordCodec.instance(proto, pending.key, interner);
+        pending.instances.append(instance, proto);
         pending.expired += instance.expired() ? 1 : 0;
         keysByLease.put(instance.leaseId(), instance.key());
     }
@@ -190,40 +187,14 @@ final class StateImageReader {
         }
         TreePMap<String, Instance> instances = TreePMap.fromSortedMap(pending.instances);
         Service service = new Service(pending.key, instances, pending.expired, pending.modifiedRevision);
-        services.append(service.key(), service, ServiceRecord.getDefaultInstance());
+        services.append(service, ServiceRecord.getDefaultInstance());
         pending = null;
     }
 
-    private void addLease(LeaseRecord proto) {
-        FieldChecks.require(proto.hasKey(), proto, "key");
-        leases.append(proto.getLeaseId(), SnapshotRecordCodec.lease(proto, leaseKey(proto)), proto);
-    }
-
-    /** Returns the instance key of a lease record, reusing the instance's key object if they are equal. */
-    private InstanceKey leaseKey(LeaseRecord proto) {
-        InstanceKey known = keysByLease.get(proto.getLeaseId());
-        if (known == null) {
-            return ModelCodec.key(proto.getKey());
-        }
-        InstanceKey key = ModelCodec.key(proto.getKey(), known.service());
-        return key.equals(known) ? known : key;
-    }
-
-    private void addReplacedLease(ReplacedLeaseRecord proto) {
-        ReplacedLease lease = SnapshotRecordCodec.replacedLease(proto);
-        replacedLeases.append(lease.id(), lease, proto);
-    }
-
-    private void addRequest(RequestRecord proto) {
-        CompletedRequest request =
-                SnapshotRecordCodec.request(proto, clientIds.getOrDefault(proto.getClientId(), proto.getClientId()));
-        requests.append(request.key(), request, proto);
-    }
-
     private void end(SnapshotEnd proto) {
-        FieldChecks.rejectUnknown(proto);
+        rejectUnknown(proto);
         if (proto.getRecords() != records) {
-            throw FieldChecks.corrupt(
+            throw corrupt(
                     proto, "records: " + Long.toUnsignedString(proto.getRecords()) + " (expected: " + records + ')');
         }
         ended = true;
@@ -232,7 +203,7 @@ final class StateImageReader {
     /** Returns the state machine after the last record has been read. Verifies that its digest matches the one in the snapshot header. */
     RegistryState state() {
         StateImage read = new StateImage(
-                SnapshotRecordCodec.scalars(header),
+                KernelCodec.scalars(header),
                 TreePMap.fromSortedMap(services),
                 0,
                 PersistentIdMap.from(leases),
@@ -249,7 +220,7 @@ final class StateImageReader {
         RegistryState state = new RegistryState(read);
         long digest = state.image().digest();
         if (digest != header.getDigest()) {
-            throw FieldChecks.corrupt(
+            throw corrupt(
                     header,
                     "digest: " + Long.toHexString(header.getDigest()) + " (expected: " + Long.toHexString(digest)
                             + ", the digest of the records)");
@@ -261,7 +232,8 @@ final class StateImageReader {
     private static final class PendingService {
         private final ServiceKey key;
         private final long modifiedRevision;
-        private final PresortedMapBuilder<String, Instance> instances = new PresortedMapBuilder<>();
+        private final PresortedMapBuilder<String, Instance> instances =
+                new PresortedMapBuilder<>(instance -> instance.key().instanceId());
         private int expired;
 
         PendingService(ServiceKey key, long modifiedRevision) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.lease;
 
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.state.PreservedService;
 import io.serviceregistry.node.core.change.ChangeSet;
@@ -136,10 +137,12 @@ public final class LeaseExpirer implements LeaderTask {
 
     /** Returns the registry time of the next check of a lease: its expiry, or the removal of its already expired instance. */
     private static long nextCheckMillis(Lease lease, CatalogView view) {
-        Instance instance = view.find(lease.key())
-                .map(found -> found.instance())
-                .filter(found -> found.leaseId() == lease.id() && found.expired())
-                .orElse(null);
+        Instance instance = lease.owner() instanceof InstanceKey key
+                ? view.find(key)
+                        .map(found -> found.instance())
+                        .filter(found -> found.leaseId() == lease.id() && found.expired())
+                        .orElse(null)
+                : null;
         if (instance == null) {
             return lease.expiresAtMillis(view.image().scalars().graceUntilMillis());
         }
@@ -148,7 +151,7 @@ public final class LeaseExpirer implements LeaderTask {
         if (instance.spec().removeAfterMillis() == InstanceSpec.NEVER_REMOVE) {
             return nextTtlMillis;
         }
-        PreservedService hold = view.image().preserved().get(lease.key().service());
+        PreservedService hold = view.image().preserved().get(instance.key().service());
         if (hold != null) {
             return Math.min(
                     nextTtlMillis, nextPreservedCheckMillis(hold, view.image().timeMillis()));

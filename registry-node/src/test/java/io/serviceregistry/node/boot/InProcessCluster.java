@@ -360,7 +360,7 @@ final class InProcessCluster implements AutoCloseable {
     /** Corrupts a node's in-memory state, as a bit flip would, by adding {@code by} to its next lease id. */
     void corruptState(String id, long by) throws ReflectiveOperationException {
         Object applier = read(read(read(node(id), "replica"), "state"), "applier");
-        Object leases = read(read(applier, "state"), "leases");
+        Object leases = read(read(read(applier, "state"), "leases"), "table");
         Field nextId = leases.getClass().getDeclaredField("nextId");
         nextId.setAccessible(true);
         nextId.setLong(leases, nextId.getLong(leases) + by);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.state.StateImage;
@@ -77,7 +78,7 @@ class StateImageCodecTest {
         StateImage read = read(bytes(SampleStateImages.small()));
         Service service = read.services().firstEntry().getValue();
         assertThat(read.leases().values())
-                .allSatisfy(lease -> assertThat(lease.key())
+                .allSatisfy(lease -> assertThat(InstanceKey.ownerOf(lease))
                         .isSameAs(service.instances().firstEntry().getValue().key()));
     }
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.boot.StaleTermReplicator;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
@@ -85,7 +86,7 @@ enum SimBug implements SimBugHooks {
                     .findFirst()
                     .map(lease -> List.of(
                             LoggedCommand.internal(new Barrier()),
-                            LoggedCommand.internal(new DeregisterInstance(lease.key(), lease.id()))))
+                            LoggedCommand.internal(new DeregisterInstance(InstanceKey.ownerOf(lease), lease.id()))))
                     .orElse(List.of(logged));
         }
     },
@@ -155,7 +156,7 @@ enum SimBug implements SimBugHooks {
             long[] alive = LongStream.range(0, renewal.size())
                     .map(at -> renewal.leaseId((int) at))
                     .filter(leaseId -> view.findLease(leaseId)
-                            .flatMap(lease -> view.find(lease.key()))
+                            .flatMap(lease -> view.find(InstanceKey.ownerOf(lease)))
                             .filter(found -> found.instance().expired())
                             .isEmpty())
                     .toArray();

@@ -6,7 +6,7 @@ import io.serviceregistry.node.consistency.LocalStateVerifier;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.state.RegistryState;
+import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.lease.RenewalBatcher;
@@ -293,7 +293,7 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
 
     /** Returns the latest registry time that the state machine would accept for the next entry. */
     long latestTimeMillis() {
-        return views().current().image().timeMillis() + RegistryState.MAX_TIME_STEP_MILLIS;
+        return views().current().image().timeMillis() + StateMachineKernel.MAX_TIME_STEP_MILLIS;
     }
 
     String id() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -79,7 +80,7 @@ public final class StateInvariants {
         assertThat(instance.registeredAtMillis()).isLessThanOrEqualTo(instance.modifiedAtMillis());
         assertThat(instance.modifiedAtMillis()).isLessThanOrEqualTo(image.timeMillis());
         Lease lease = require(image.leases().get(instance.leaseId()), instance);
-        assertThat(lease.key()).isEqualTo(instance.key());
+        assertThat(InstanceKey.ownerOf(lease)).isEqualTo(instance.key());
         assertThat(lease.ttlMillis()).isEqualTo(instance.spec().ttlMillis());
         if (instance.expired()) {
             assertThat(lease.deadlineMillis())
@@ -143,7 +144,7 @@ public final class StateInvariants {
                     .as("a lapse without its lease is marked as removed: %s", lapse)
                     .isEqualTo(lapse.removed());
             if (lease != null) {
-                assertThat(lease.key().service()).isEqualTo(lapse.service());
+                assertThat(InstanceKey.ownerOf(lease).service()).isEqualTo(lapse.service());
                 assertThat(instance(lease).expired()).as("%s counts", lapse).isTrue();
             }
         }
@@ -168,8 +169,9 @@ public final class StateInvariants {
     }
 
     private Instance instance(Lease lease) {
-        Service service = require(image.services().get(lease.key().service()), lease);
-        return require(service.instances().get(lease.key().instanceId()), lease);
+        Service service =
+                require(image.services().get(InstanceKey.ownerOf(lease).service()), lease);
+        return require(service.instances().get(InstanceKey.ownerOf(lease).instanceId()), lease);
     }
 
     private void checkRequests() {

@@ -15,6 +15,7 @@ import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
@@ -101,9 +102,9 @@ public final class StateMachineDriver {
 
     /** Advances registry time by applying empty entries of at most one second each. */
     public void advance(long millis) {
-        for (long left = millis; left > 0; left -= RegistryState.MAX_TIME_STEP_MILLIS) {
+        for (long left = millis; left > 0; left -= StateMachineKernel.MAX_TIME_STEP_MILLIS) {
             apply(
-                    nextHeader(timeMillis() + Math.min(left, RegistryState.MAX_TIME_STEP_MILLIS)),
+                    nextHeader(timeMillis() + Math.min(left, StateMachineKernel.MAX_TIME_STEP_MILLIS)),
                     List.<LoggedCommand>of());
         }
     }

@@ -91,10 +91,7 @@ record RenewalAuthorizer(RenewalSubmitter renewals, AdmissionControl admission) 
         for (long leaseId : leaseIds) {
             Lease lease = from.view().image().leases().get(leaseId);
             if (lease != null
-                    && !allowedByNeed.computeIfAbsent(
-                            RequiredPermission.of(
-                                    AccessVerb.REGISTER, lease.key().service()),
-                            from.permissions()::allows)) {
+                    && !allowedByNeed.computeIfAbsent(lease.owner().renewalPermission(), from.permissions()::allows)) {
                 denied.add(leaseId);
             }
         }

@@ -78,9 +78,7 @@ public final class StatusOverrideLister {
                 new ApiCaller(caller.address(), caller.timeoutAtMost(COUNT_TIMEOUT), caller.credentials());
         try {
             return reads.view(
-                            shortTimeout,
-                            RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(checked)),
-                            new ReadParameters(Level.AT_LEAST, revision, 0))
+                            shortTimeout, checked.requiredPermission(), new ReadParameters(Level.AT_LEAST, revision, 0))
                     .handle((from, failure) -> failure == null
                             ? OptionalInt.of(from.view().countInstances(checked))
                             : OptionalInt.empty());
@@ -97,7 +95,7 @@ public final class StatusOverrideLister {
         OverrideScope next = after == null ? (all.isEmpty() ? null : all.firstKey()) : all.higherKey(after);
         for (; next != null; next = all.higherKey(next)) {
             if ((only.isEmpty() || next.namespace().equals(only))
-                    && from.permissions().allows(RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(next)))) {
+                    && from.permissions().allows(next.requiredPermission())) {
                 if (page.size() == size) {
                     return new Page(from, page, last == null ? "" : tokens.after(text(last)));
                 }

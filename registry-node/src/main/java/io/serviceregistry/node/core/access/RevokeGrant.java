@@ -18,11 +18,6 @@ public record RevokeGrant(String principal) implements Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.revokeGrant(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(16).add(principal);
     }

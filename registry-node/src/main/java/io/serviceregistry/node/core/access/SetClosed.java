@@ -18,8 +18,8 @@ public record SetClosed(boolean enforced) implements Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.setClosed(this);
+    public boolean isInternalWithoutCaller() {
+        return enforced;
     }
 
     @Override

@@ -37,11 +37,6 @@ public record SetGrant(
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.setGrant(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint
                 .add(15)

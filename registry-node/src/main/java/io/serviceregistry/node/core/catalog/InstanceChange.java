@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.catalog;
 
+import io.serviceregistry.node.core.common.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,4 +13,4 @@ public record InstanceChange(
         InstanceKey key,
         @Nullable InstanceView before,
         @Nullable InstanceView after,
-        ChangeReason reason) {}
+        ChangeReason reason) implements Change {}

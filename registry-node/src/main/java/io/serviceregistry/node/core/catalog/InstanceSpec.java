@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.lease.Lease;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,7 +27,7 @@ public record InstanceSpec(
         long removeAfterMillis,
         InstanceOrigin origin)
         implements Fingerprint.Part {
-    public static final long NO_TTL = 0;
+    public static final long NO_TTL = Lease.NO_TTL;
     public static final long NEVER_REMOVE = -1;
     public static final int DEFAULT_WEIGHT = 100;
 

@@ -2,6 +2,10 @@ package io.serviceregistry.node.core.catalog;
 
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.function.Function;
 
 /**
@@ -75,6 +79,16 @@ public sealed interface OverrideScope extends Comparable<OverrideScope>, Fingerp
 
     default String namespace() {
         return map(instance -> instance.service().namespace(), ServiceKey::namespace, ZoneKey::namespace);
+    }
+
+    /** Returns the permission to manage this scope's override. A zone needs it for its whole namespace, because any service may be in it. */
+    default RequiredPermission requiredPermission() {
+        return RequiredPermission.of(
+                AccessVerb.OPERATE,
+                map(
+                        instance -> AccessScope.of(instance.service()),
+                        AccessScope::of,
+                        zone -> new AccessScope(zone.namespace(), AccessRule.ALL)));
     }
 
     /** Returns the sort rank of this kind of scope: 0 for an instance, 1 for a service, 2 for a zone. */

@@ -1,4 +1,4 @@
-/** Change events for watches: each change to the catalog, with the instance's state before and after it. */
+/** The change sets that the state machine emits for watches and other subscribers. */
 @NullMarked
 package io.serviceregistry.node.core.change;
 

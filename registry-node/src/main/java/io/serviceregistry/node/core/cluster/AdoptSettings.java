@@ -7,11 +7,6 @@ import io.serviceregistry.node.core.common.Fingerprint;
 /** Replicates the leader's cluster settings, so that all nodes apply commands with the same settings. */
 public record AdoptSettings(ClusterSettings settings) implements Command {
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.adoptSettings(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(7).add(settings);
     }

@@ -25,11 +25,6 @@ public record CompareStates(long proposerTerm, long logIndex, List<DigestReport>
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.compareStates(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(13).add(proposerTerm).add(logIndex).addAll(reports, reports.size());
     }

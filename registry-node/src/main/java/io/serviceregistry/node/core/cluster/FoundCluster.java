@@ -18,11 +18,6 @@ public record FoundCluster(long bootstrapId) implements Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.foundCluster(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(20).add(bootstrapId);
     }

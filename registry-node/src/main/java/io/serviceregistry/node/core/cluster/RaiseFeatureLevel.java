@@ -11,11 +11,6 @@ import io.serviceregistry.node.core.common.Fingerprint;
  */
 public record RaiseFeatureLevel(long proposerTerm, int level) implements Command {
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.raiseFeatureLevel(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(14).add(proposerTerm).add(level);
     }

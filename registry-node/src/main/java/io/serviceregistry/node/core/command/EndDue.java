@@ -9,11 +9,6 @@ import io.serviceregistry.node.core.common.Fingerprint;
  */
 public record EndDue(long proposerTerm) implements Command {
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.endDue(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(11).add(proposerTerm);
     }

@@ -27,4 +27,12 @@ public record LoggedCommand(
     public static LoggedCommand internal(Command command) {
         return new LoggedCommand(null, NO_LIMIT, command);
     }
+
+    /**
+     * Returns the caller, or null if a node issued the command. A node that is not yet using access control sends client commands without a
+     * caller; these count as anonymous.
+     */
+    public @Nullable CallerIdentity effectiveCaller() {
+        return caller != null || command.isInternalWithoutCaller() ? caller : CallerIdentity.anonymous("");
+    }
 }

@@ -1,7 +1,4 @@
-/**
- * The commands stored in the Raft log, and their outcomes. A new command needs a record here, a method in {@code Command.Visitor}, and its
- * implementation in the state machine.
- */
+/** Log entries, the interface that all commands implement, their outcomes, and the two commands that belong to no domain. */
 @NullMarked
 package io.serviceregistry.node.core.command;
 

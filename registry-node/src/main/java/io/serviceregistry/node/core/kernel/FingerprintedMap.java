@@ -19,11 +19,7 @@ public final class FingerprintedMap<K extends Comparable<? super K>, V extends F
 
     private @Nullable V lastValue;
 
-    /** Creates an empty map. {@code kind} distinguishes the fingerprints of its values from those of other maps. */
-    FingerprintedMap(int kind) {
-        this(kind, TreePMap.empty());
-    }
-
+    /** Creates a map with the given entries. {@code kind} distinguishes the fingerprints of its values from those of other maps. */
     public FingerprintedMap(int kind, TreePMap<K, V> map) {
         this.kind = kind;
         this.map = map;

@@ -12,7 +12,7 @@ import org.pcollections.TreePMap;
 /**
  * Stores the outcomes of requests, so that a retried request takes effect only once.
  *
- * <p>An outcome is kept until its client acknowledges it ({@code lowestUnanswered}), or else for between one and about two deduplication
+ * <p>An outcome is kept until its client acknowledges it ({@code lowestPending}), or else for between one and about two deduplication
  * windows. A client is cleaned up one window after its last acknowledgement, and once per window after that. The cleanup queue is derived
  * state, so it is ordered by replicated fields only: a restored table must clean up the same clients at the same time.
  */
@@ -33,12 +33,13 @@ public final class IdempotencyTable {
     }
 
     /** Returns the stored result of a request, or null if there is none. */
-    public @Nullable CompletedRequest find(RequestId request) {
+    @Nullable
+    CompletedRequest find(RequestId request) {
         return requests.find(key(request));
     }
 
     /** Returns true if the client has acknowledged the response to this request. */
-    public boolean isAcknowledged(RequestId request) {
+    boolean isAcknowledged(RequestId request) {
         ClientSession client = clients.find(request.clientId());
         return client != null && request.sequence() < client.lowestPending();
     }
@@ -47,7 +48,7 @@ public final class IdempotencyTable {
      * Discards the outcomes that the client has acknowledged. The client's session is then kept for another window, because a delayed retry
      * of an acknowledged request may still arrive, and only the session identifies it as a duplicate.
      */
-    public void evictAcknowledged(RequestId request, long nowMillis, long windowMillis) {
+    void evictAcknowledged(RequestId request, long nowMillis, long windowMillis) {
         ClientSession client = clients.find(request.clientId());
         if (client == null || request.lowestPending() <= client.lowestPending()) {
             return;
@@ -57,13 +58,13 @@ public final class IdempotencyTable {
     }
 
     /** Returns true if storing the request, and a session for its client if needed, would exceed the limit. */
-    public boolean isFullFor(RequestId request, long limit) {
+    boolean isFullFor(RequestId request, long limit) {
         int needed = clients.find(request.clientId()) == null ? 2 : 1;
         return (long) requests.size() + clients.size() + needed > limit;
     }
 
     /** Stores the result of a request, and creates a session for its client if needed. */
-    public void store(RequestId request, long fingerprint, CommandResult result, long windowMillis) {
+    void store(RequestId request, long fingerprint, CommandResult result, long windowMillis) {
         if (clients.find(request.clientId()) == null) {
             long cleanupAtMillis = result.position().timeMillis() + windowMillis;
             put(new ClientSession(request.clientId(), request.lowestPending(), cleanupAtMillis));
@@ -72,7 +73,7 @@ public final class IdempotencyTable {
     }
 
     /** Discards outcomes older than the deduplication window, for each client whose cleanup is due. */
-    public void evictOld(long nowMillis, long windowMillis) {
+    void evictOld(long nowMillis, long windowMillis) {
         while (!byCleanupTime.isEmpty() && byCleanupTime.first().cleanupAtMillis() <= nowMillis) {
             cleanUp(byCleanupTime.first(), nowMillis, windowMillis);
         }
@@ -86,7 +87,7 @@ public final class IdempotencyTable {
         return requests.map();
     }
 
-    public long sum() {
+    long sum() {
         return clients.sum() + requests.sum();
     }
 

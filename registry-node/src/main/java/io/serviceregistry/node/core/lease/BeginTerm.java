@@ -10,11 +10,6 @@ import io.serviceregistry.node.core.common.Fingerprint;
  */
 public record BeginTerm(long proposerTerm) implements Command {
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.beginTerm(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(6).add(proposerTerm);
     }

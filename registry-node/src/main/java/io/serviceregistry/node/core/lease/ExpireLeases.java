@@ -25,11 +25,6 @@ public record ExpireLeases(long proposerTerm, List<LeaseRef> leases) implements 
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.expire(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(5).add(proposerTerm).add(leases.size());
         leases.forEach(lease -> fingerprint.add(lease.id()).add(lease.renewals()));

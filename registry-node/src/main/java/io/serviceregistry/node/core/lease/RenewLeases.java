@@ -63,11 +63,6 @@ public final class RenewLeases implements Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.renew(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(2).add(leaseIds.length);
         for (long leaseId : leaseIds) {

@@ -1,6 +1,5 @@
 package io.serviceregistry.node.core.permission;
 
-import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.common.ServiceKey;
 
 /** The services that a request accesses. Namespace and service are each one name, all names, or any name that the caller may access. */
@@ -13,14 +12,6 @@ public record AccessScope(String namespace, String service) {
 
     public static AccessScope of(ServiceKey service) {
         return new AccessScope(service.namespace(), service.service());
-    }
-
-    /** Returns the access scope of a status override. A zone maps to its whole namespace, because any service may have instances in it. */
-    public static AccessScope of(OverrideScope scope) {
-        return scope.map(
-                instance -> of(instance.service()),
-                AccessScope::of,
-                zone -> new AccessScope(zone.namespace(), AccessRule.ALL));
     }
 
     public static AccessScope anyServiceIn(String namespace) {

@@ -127,9 +127,9 @@ public final class BackupRestorer {
         if (lease.ttlMillis() == InstanceSpec.NO_TTL) {
             return lease;
         }
-        return isExpired(lease.key())
+        return lease.owner() instanceof InstanceKey key && isExpired(key)
                 ? new Lease(
-                        lease.id(), lease.key(), lease.ttlMillis(), shifted(lease.deadlineMillis()), lease.renewals())
+                        lease.id(), lease.owner(), lease.ttlMillis(), shifted(lease.deadlineMillis()), lease.renewals())
                 : lease.renewed(nowMillis);
     }
 

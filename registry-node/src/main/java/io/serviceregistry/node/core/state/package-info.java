@@ -1,6 +1,4 @@
-/**
- * The replicated state machine: tables of immutable values that maintain a running digest. Single-threaded; readers get immutable copies.
- */
+/** The replicated state as a whole: the kernel assembled with its domains, and immutable images of their tables. */
 @NullMarked
 package io.serviceregistry.node.core.state;
 

@@ -4,6 +4,7 @@ import static io.serviceregistry.node.testkit.Fixtures.updateWeight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.testkit.StateMachineDriver;
@@ -36,7 +37,7 @@ class KeyInterningTest {
     private void assertOneKey(String path) {
         Instance instance = instance(path);
         Lease lease = Objects.requireNonNull(registry.image().leases().get(instance.leaseId()));
-        assertThat(lease.key()).isSameAs(instance.key());
+        assertThat(InstanceKey.ownerOf(lease)).isSameAs(instance.key());
         assertThat(registry.image()
                         .services()
                         .firstEntry()

@@ -4,8 +4,6 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
-import io.serviceregistry.node.core.permission.AccessScope;
-import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 
 /** Removes the status override of one scope. Overrides of other scopes that cover the same instances remain. */
@@ -17,12 +15,7 @@ public record ClearOverride(OverrideScope scope) implements Command {
 
     @Override
     public RequiredPermission requiredPermission() {
-        return RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(scope));
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.clearOverride(this);
+        return scope.requiredPermission();
     }
 
     @Override

@@ -18,11 +18,6 @@ public record DeregisterInstance(InstanceKey key, long leaseId) implements Comma
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.deregister(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(4).add(key).add(leaseId);
     }

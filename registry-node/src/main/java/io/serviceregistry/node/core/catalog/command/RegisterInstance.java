@@ -68,11 +68,6 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.register(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(1).add(spec).add(condition.number()).add(previousLeaseId);
         if (expectedRevision != 0) {

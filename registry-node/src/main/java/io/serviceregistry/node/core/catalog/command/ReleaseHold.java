@@ -14,11 +14,6 @@ public record ReleaseHold(ServiceKey service) implements Command {
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.releaseHold(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(10).add(service);
     }

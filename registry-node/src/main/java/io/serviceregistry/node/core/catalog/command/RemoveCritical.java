@@ -31,11 +31,6 @@ public record RemoveCritical(long proposerTerm, List<Long> leaseIds) implements 
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.removeCritical(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(19).add(proposerTerm).add(leaseIds.size());
         leaseIds.forEach(fingerprint::add);

@@ -34,8 +34,8 @@ public record ReportCheck(
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.reportCheck(this);
+    public boolean isInternalWithoutCaller() {
+        return true;
     }
 
     @Override

@@ -5,8 +5,6 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
-import io.serviceregistry.node.core.permission.AccessScope;
-import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 
 /**
@@ -24,12 +22,7 @@ public record SetOverride(
 
     @Override
     public RequiredPermission requiredPermission() {
-        return RequiredPermission.of(AccessVerb.OPERATE, AccessScope.of(scope));
-    }
-
-    @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.setOverride(this);
+        return scope.requiredPermission();
     }
 
     @Override

@@ -67,11 +67,6 @@ public record UpdateInstance(
     }
 
     @Override
-    public <R> R accept(Visitor<R> visitor) {
-        return visitor.update(this);
-    }
-
-    @Override
     public void addTo(Fingerprint fingerprint) {
         fingerprint.add(3).add(key).add(leaseId).add(expectedRevision).add(weight);
         fingerprint.add(status == null ? 0 : status.number());

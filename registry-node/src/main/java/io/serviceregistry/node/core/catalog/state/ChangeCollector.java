@@ -1,28 +1,37 @@
 package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
-import io.serviceregistry.node.core.change.ChangeSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Collects the instance changes of one command. It records each instance's state before its first modification and reads the final state at
- * the end, so that several modifications by one command become one change.
- */
+/** Collects the instance changes of the current command. It records each instance's state before its first modification and reads the final state at the end, so that several modifications by one command become one change. */
 final class ChangeCollector {
-    private record Touched(@Nullable InstanceView before, ChangeReason reason) {}
-
+    private final InstanceCatalog catalog;
+    private final OverrideTable overrides;
+    private final SelfPreservation preservation;
     private final SortedMap<InstanceKey, Touched> touched = new TreeMap<>();
 
-    /** Records that an instance is about to change. {@code before} is null if the instance does not exist. */
+    private record Touched(@Nullable InstanceView before, ChangeReason reason) {}
+
+    ChangeCollector(InstanceCatalog catalog, OverrideTable overrides, SelfPreservation preservation) {
+        this.catalog = catalog;
+        this.overrides = overrides;
+        this.preservation = preservation;
+    }
+
+    /** Records that an instance is about to change. */
+    void touch(InstanceKey key, ChangeReason reason) {
+        touch(key, find(key), reason);
+    }
+
+    /** Records a change with the given previous state, which is null if the instance did not exist. */
     void touch(InstanceKey key, @Nullable InstanceView before, ChangeReason reason) {
         Touched first = touched.get(key);
         if (first == null) {
@@ -32,21 +41,24 @@ final class ChangeCollector {
         }
     }
 
-    boolean isEmpty() {
-        return touched.isEmpty();
+    /** Returns the collected changes in key order, and resets the collector for the next command. */
+    List<InstanceChange> drain() {
+        if (touched.isEmpty()) {
+            return List.of();
+        }
+        List<InstanceChange> changes = new ArrayList<>(touched.size());
+        touched.forEach(
+                (key, first) -> changes.add(new InstanceChange(key, first.before(), find(key), first.reason())));
+        touched.clear();
+        return changes;
     }
 
-    /** Returns the collected changes, using {@code now} to look up the current state of each instance. */
-    ChangeSet changes(long revision, long timeMillis, Function<InstanceKey, @Nullable InstanceView> now) {
-        List<InstanceChange> changes = new ArrayList<>(touched.size());
-        for (Map.Entry<InstanceKey, Touched> entry : touched.entrySet()) {
-            InstanceKey key = entry.getKey();
-            changes.add(new InstanceChange(
-                    key,
-                    entry.getValue().before(),
-                    now.apply(key),
-                    entry.getValue().reason()));
-        }
-        return new ChangeSet(revision, timeMillis, changes);
+    private @Nullable InstanceView find(InstanceKey key) {
+        Instance instance = catalog.find(key);
+        return instance == null ? null : view(instance);
+    }
+
+    InstanceView view(Instance instance) {
+        return new InstanceView(instance, overrides.effectiveFor(instance.spec()), preservation.retains(instance));
     }
 }

@@ -2,12 +2,12 @@ package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.HistoryRecord;
 import io.serviceregistry.node.core.catalog.InstanceChange;
-import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -18,7 +18,7 @@ import org.pcollections.TreePMap;
  * A bounded history of instance changes and their callers, which evicts the oldest records first. Each service also has its own limit, so
  * that a flapping service cannot evict the history of the others. Changing a limit requires a new feature level.
  */
-public final class HistoryTable {
+final class HistoryTable {
     static final int MAX_RECORDS = 50_000;
     static final int MAX_PER_SERVICE = 5_000;
 
@@ -34,19 +34,19 @@ public final class HistoryTable {
     private long characters;
     private long lastNumber;
 
-    public HistoryTable(TreePMap<Long, HistoryRecord> records) {
+    HistoryTable(TreePMap<Long, HistoryRecord> records) {
         this.records = new FingerprintedMap<>(RECORD, records);
         records.values().forEach(this::index);
     }
 
     /** Appends the changes of one command to the history. {@code caller} is null if a node issued the command. */
-    public void append(ChangeSet changes, @Nullable CallerIdentity caller, long wallMillis) {
+    void append(List<InstanceChange> changes, long revision, @Nullable CallerIdentity caller, long wallMillis) {
         String callerName = caller == null ? "" : caller.toString();
         String address = caller == null ? "" : caller.address();
-        for (InstanceChange change : changes.changes()) {
+        for (InstanceChange change : changes) {
             append(new HistoryRecord(
                     lastNumber + 1,
-                    changes.revision(),
+                    revision,
                     wallMillis,
                     change.key(),
                     change.reason(),
@@ -96,11 +96,11 @@ public final class HistoryTable {
                 + entry.detail().length();
     }
 
-    public TreePMap<Long, HistoryRecord> records() {
+    TreePMap<Long, HistoryRecord> records() {
         return records.map();
     }
 
-    public long sum() {
+    long sum() {
         return records.sum();
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** The registered instances by service and id, with a running sum of their fingerprints. A service exists while it has an instance. */
-public final class InstanceCatalog {
+final class InstanceCatalog {
     private static final int SERVICE = 1;
     private static final int INSTANCE = 2;
 
@@ -26,7 +26,7 @@ public final class InstanceCatalog {
 
     private @Nullable Service lastService;
 
-    public InstanceCatalog(TreePMap<ServiceKey, Service> services) {
+    InstanceCatalog(TreePMap<ServiceKey, Service> services) {
         this.services = services;
         for (Service service : services.values()) {
             sum += fingerprint(service);
@@ -47,7 +47,7 @@ public final class InstanceCatalog {
     }
 
     /** Returns the per-zone counts of live and expired leases. {@link SelfPreservation} keeps the expiry counts up to date. */
-    public ZoneLiveness liveness() {
+    ZoneLiveness liveness() {
         return liveness;
     }
 
@@ -68,7 +68,7 @@ public final class InstanceCatalog {
     }
 
     /** Returns the total number of instances. */
-    public int size() {
+    int size() {
         return instances;
     }
 
@@ -128,11 +128,11 @@ public final class InstanceCatalog {
     }
 
     /** Returns an immutable map of the current services, sorted by key. */
-    public TreePMap<ServiceKey, Service> services() {
+    TreePMap<ServiceKey, Service> services() {
         return services;
     }
 
-    public long sum() {
+    long sum() {
         return sum;
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** The status overrides on instances, services and zones. They persist when instances register and deregister. */
-public final class OverrideTable {
+final class OverrideTable {
     /**
      * Maximum number of overrides on services and zones. All nodes must enforce the same limit, so changing it requires a new feature
      * level.
@@ -21,7 +21,7 @@ public final class OverrideTable {
     private final FingerprintedMap<OverrideScope, StatusOverride> overrides;
     private int wideCount;
 
-    public OverrideTable(TreePMap<OverrideScope, StatusOverride> overrides) {
+    OverrideTable(TreePMap<OverrideScope, StatusOverride> overrides) {
         this.overrides = new FingerprintedMap<>(OVERRIDE, overrides);
         this.wideCount =
                 (int) overrides.keySet().stream().filter(OverrideScope::isWide).count();
@@ -69,11 +69,11 @@ public final class OverrideTable {
                 .toList();
     }
 
-    public TreePMap<OverrideScope, StatusOverride> map() {
+    TreePMap<OverrideScope, StatusOverride> map() {
         return overrides.map();
     }
 
-    public long sum() {
+    long sum() {
         return overrides.sum();
     }
 }

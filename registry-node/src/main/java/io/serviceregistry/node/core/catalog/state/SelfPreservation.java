@@ -1,6 +1,7 @@
 package io.serviceregistry.node.core.catalog.state;
 
 import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
@@ -30,7 +31,7 @@ import org.pcollections.TreePMap;
  *
  * <p>The expiries and the preserved services are replicated. Counts and queues are derived from them, and are the same after a restart.
  */
-public final class SelfPreservation {
+final class SelfPreservation {
     /** How long an expiry stays recorded after it stops counting, if partition detection is active. Longer than most TTLs. */
     static final long RETENTION_MILLIS = 60_000;
 
@@ -51,7 +52,7 @@ public final class SelfPreservation {
 
     private final ZoneLiveness liveness;
 
-    public SelfPreservation(
+    SelfPreservation(
             TreePMap<Long, RecentExpiry> expiries,
             TreePMap<ServiceKey, PreservedService> preserved,
             ZoneLiveness liveness,
@@ -76,8 +77,8 @@ public final class SelfPreservation {
 
     /** Records the expiry of a lease whose instance is in the given zone. */
     void expired(Lease lease, String zone, long nowMillis) {
-        RecentExpiry expiry =
-                new RecentExpiry(lease.id(), lease.key().service(), nowMillis + lease.ttlMillis(), false, zone);
+        RecentExpiry expiry = new RecentExpiry(
+                lease.id(), InstanceKey.ownerOf(lease).service(), nowMillis + lease.ttlMillis(), false, zone);
         expiries.put(expiry.leaseId(), expiry);
         count(expiry, nowMillis);
     }
@@ -117,7 +118,7 @@ public final class SelfPreservation {
     }
 
     /** Stops counting the expiries whose counting period has ended by the given registry time. */
-    public void age(long nowMillis) {
+    void age(long nowMillis) {
         while (!counting.isEmpty() && counting.first().countsUntilMillis() <= nowMillis) {
             RecentExpiry over = counting.first();
             counting.remove(over);
@@ -204,15 +205,15 @@ public final class SelfPreservation {
         return due;
     }
 
-    public TreePMap<Long, RecentExpiry> expiries() {
+    TreePMap<Long, RecentExpiry> expiries() {
         return expiries.map();
     }
 
-    public TreePMap<ServiceKey, PreservedService> preserved() {
+    TreePMap<ServiceKey, PreservedService> preserved() {
         return preserved.map();
     }
 
-    public long sum() {
+    long sum() {
         return expiries.sum() + preserved.sum();
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * instances. Only leases with a TTL are counted, because the others give no evidence of liveness. A zone is a failure domain, so its counts
  * span all namespaces.
  */
-public final class ZoneLiveness {
+final class ZoneLiveness {
     /** The key under which all instances are counted. It equals the zone of an instance that has no zone. */
     static final String ALL_ZONES = "";
 

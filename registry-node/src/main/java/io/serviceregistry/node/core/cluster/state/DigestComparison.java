@@ -37,7 +37,7 @@ public record DigestComparison(long comparedIndex, List<NodeDigestStatus> nodes)
     }
 
     /** Returns the result after applying the next comparison of digests. */
-    public DigestComparison after(CompareStates comparison) {
+    DigestComparison after(CompareStates comparison) {
         List<NodeDigestStatus> next = new ArrayList<>();
         for (DigestReport report : comparison.reports()) {
             NodeDigestStatus previous = find(report.nodeId());

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.core.lease.state;
 
-import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseOwner;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -49,8 +49,8 @@ public final class LeaseTable {
     }
 
     /** Grants a lease with the next id, which has never been used before. */
-    public Lease grant(InstanceKey key, long ttlMillis, long nowMillis) {
-        Lease lease = Lease.granted(nextId++, key, ttlMillis, nowMillis);
+    public Lease grant(LeaseOwner owner, long ttlMillis, long nowMillis) {
+        Lease lease = Lease.granted(nextId++, owner, ttlMillis, nowMillis);
         put(lease);
         return lease;
     }
@@ -60,20 +60,20 @@ public final class LeaseTable {
     }
 
     /** Extends a lease to one TTL from now. */
-    public void renew(Lease lease, long nowMillis) {
+    void renew(Lease lease, long nowMillis) {
         put(lease.renewed(nowMillis));
     }
 
-    /** Removes the lease of a removed instance. */
+    /** Removes the lease of a removed owner. */
     public void remove(long leaseId) {
         sumOfLeases -= fingerprint(leases.get(leaseId));
         leases = leases.minus(leaseId);
     }
 
     /** Removes a lease that a newer registration has replaced, and records it as replaced. */
-    public void replace(long leaseId, InstanceKey key) {
+    public void replace(long leaseId, LeaseOwner owner) {
         remove(leaseId);
-        replaced.put(leaseId, new ReplacedLease(leaseId, key));
+        replaced.put(leaseId, new ReplacedLease(leaseId, owner));
         if (replaced.size() > MAX_REPLACED) {
             replaced.remove(replaced.map().firstKey());
         }
@@ -100,7 +100,7 @@ public final class LeaseTable {
         return replaced.map();
     }
 
-    public long sum() {
+    long sum() {
         long bootstrap = bootstrapId == 0
                 ? 0
                 : new Fingerprint(BOOTSTRAP).add(bootstrapId).value();

@@ -14,7 +14,6 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
-import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -91,9 +90,6 @@ class HistoryTableTest {
     }
 
     private static void appendChange(HistoryTable history, String path) {
-        history.append(
-                new ChangeSet(1, 1, List.of(new InstanceChange(Fixtures.key(path), null, null, ChangeReason.EXPIRED))),
-                null,
-                0);
+        history.append(List.of(new InstanceChange(Fixtures.key(path), null, null, ChangeReason.EXPIRED)), 1, null, 0);
     }
 }

@@ -24,8 +24,9 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.common.ChangeStamp;
+import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that writes are authorized when they are applied. */
-class GrantTableTest {
+class AccessDomainTest {
     private static final CommandOutcome DENIED = CommandOutcome.rejected(RejectionReason.PERMISSION_DENIED);
     private static final CommandOutcome UNKNOWN = CommandOutcome.rejected(RejectionReason.UNAUTHENTICATED);
     private static final Command REGISTER = Fixtures.register("payments/i-1");
@@ -141,13 +142,13 @@ class GrantTableTest {
 
     @Test
     void limitsTheNumberOfGrants() {
-        GrantTable grants = new GrantTable(AccessPolicy.INITIAL);
-        IntStream.range(0, GrantTable.MAX_GRANTS).forEach(i -> grants.set(grant("t" + i), new ChangeStamp(1, 1)));
+        AccessDomain grants = new AccessDomain(
+                new ApplyContext(1, 1, 0, 1, 0, ClusterSettings.DEFAULT, FeatureLevel.NEWEST), AccessPolicy.INITIAL);
+        IntStream.range(0, AccessDomain.MAX_GRANTS).forEach(i -> grants.set(grant("t" + i)));
 
-        assertThat(grants.set(grant("more"), new ChangeStamp(2, 1)))
-                .isEqualTo(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_GRANTS, GrantTable.MAX_GRANTS));
-        assertThat(grants.set(grant("t0", AccessRule.EVERYTHING), new ChangeStamp(2, 1)))
-                .isEqualTo(CommandOutcome.DONE);
+        assertThat(grants.set(grant("more")))
+                .isEqualTo(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_GRANTS, AccessDomain.MAX_GRANTS));
+        assertThat(grants.set(grant("t0", AccessRule.EVERYTHING))).isEqualTo(CommandOutcome.DONE);
     }
 
     /** Restarts the registry from its state image, and then applies the command. */

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.core.kernel;
+package io.serviceregistry.node.core.state;
 
 import static io.serviceregistry.node.testkit.Fixtures.check;
 import static io.serviceregistry.node.testkit.Fixtures.key;
@@ -29,11 +29,13 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ChangeStamp;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.ClientSession;
+import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.permission.AccessVerb;
-import io.serviceregistry.node.core.state.RegistryState;
-import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
 import java.util.Arrays;

@@ -9,6 +9,7 @@ import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static io.serviceregistry.node.testkit.Fixtures.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.codec.CommandCodec;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
@@ -31,23 +32,31 @@ import io.serviceregistry.node.core.cluster.DigestReport;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.state.RegistryState;
+import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.CommandTypes;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
+import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the command fingerprint, which distinguishes a retry from a different request with the same request id. */
-class CommandFingerprintTest {
+/** Tests that every command of every domain has a handler, a codec, and a fingerprint that distinguishes it from other requests. */
+class AllCommandsTest {
     private static final List<Command> COMMANDS = List.of(
             new RegisterInstance(
                     spec("payments/i-3").withChecks(List.of(check("disk", CheckStatus.PASSING))), Condition.NONE, 7),
@@ -93,7 +102,7 @@ class CommandFingerprintTest {
             List.of(renew(), renew(1), renew(2), renew(1, 2), renew(1, 3), renew(1, 2, 3));
 
     @Test
-    void differsBetweenDifferentCommands() {
+    void fingerprintsDifferBetweenDifferentCommands() {
         Map<Long, Command> seen = new TreeMap<>();
         for (Command command : COMMANDS) {
             assertUnique(seen, command);
@@ -108,6 +117,47 @@ class CommandFingerprintTest {
         assertThat(CommandTypes.ALL)
                 .contains(RenewLeases.class)
                 .allMatch(type -> type == RenewLeases.class || COMMANDS.stream().anyMatch(type::isInstance));
+    }
+
+    @Test
+    void everyCommandHasAHandler() {
+        for (Command command : allCommands()) {
+            RegistryState state = new RegistryState(StateImage.empty());
+            state.beginEntry(new LogEntryHeader(1, 1, 1, 0));
+            state.apply(LoggedCommand.internal(new RaiseFeatureLevel(1, FeatureLevel.NEWEST)));
+            // The operator may run every command, so only a missing handler or a handler's own checks can stop it.
+            CallerIdentity operator = new CallerIdentity(List.of(CallerIdentity.OPERATOR_PREFIX + "test"), "", "", "");
+            CommandOutcome outcome = state.apply(new LoggedCommand(null, LoggedCommand.NO_LIMIT, command, operator))
+                    .result()
+                    .outcome();
+            if (outcome instanceof CommandOutcome.Rejected rejected) {
+                assertThat(rejected.reason())
+                        .as("%s", command)
+                        .isNotIn(
+                                RejectionReason.FEATURE_LEVEL_TOO_LOW,
+                                RejectionReason.UNAUTHENTICATED,
+                                RejectionReason.PERMISSION_DENIED);
+            }
+        }
+    }
+
+    @Test
+    void everyCommandHasACodecAndEveryFieldOfTheSchemaHasACommand() {
+        Set<CommandCase> fields = EnumSet.of(CommandCase.COMMAND_NOT_SET);
+        for (Command command : allCommands()) {
+            // The codec rejects a previous lease id without its condition.
+            Command valid = command instanceof RegisterInstance register
+                    ? new RegisterInstance(register.spec(), Condition.PREVIOUS_LEASE, 7)
+                    : command;
+            var proto = CommandCodec.toProto(LoggedCommand.internal(valid));
+            assertThat(CommandCodec.fromProto(proto).command()).isEqualTo(valid);
+            fields.add(proto.getCommandCase());
+        }
+        assertThat(fields).containsExactlyInAnyOrder(CommandCase.values());
+    }
+
+    private static List<Command> allCommands() {
+        return Stream.<Command>concat(COMMANDS.stream(), RENEWALS.stream()).toList();
     }
 
     private static void assertUnique(Map<Long, Command> seen, Command command) {

@@ -1,17 +1,22 @@
 package io.serviceregistry.node.core.access.state;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
+import io.serviceregistry.node.core.access.AccessPolicyChange;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.common.ChangeStamp;
+import io.serviceregistry.node.core.common.Change;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.kernel.ApplyContext;
+import io.serviceregistry.node.core.kernel.CommandHandlers;
+import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
@@ -19,39 +24,34 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Stores the grants, applies the commands that change them, and authorizes every command. */
-public final class GrantTable {
+/** The access control domain: stores the grants, applies the commands that change them, and authorizes every command. */
+public final class AccessDomain implements Domain, StateMachineKernel.Authorizer {
     /** Maximum number of grants. All nodes must enforce the same limit, so changing it requires a new feature level. */
     static final int MAX_GRANTS = 10_000;
 
     private static final int GRANT = 13;
     private static final int MODE = 14;
 
+    private final ApplyContext context;
     private final FingerprintedMap<String, Grant> grants;
     private AccessPolicy access;
 
-    public GrantTable(AccessPolicy access) {
+    public AccessDomain(ApplyContext context, AccessPolicy access) {
+        this.context = context;
         this.grants = new FingerprintedMap<>(GRANT, access.grants());
         this.access = access;
     }
 
-    /**
-     * Returns the caller of a command, or null if a node issued it. A node that is not yet using access control sends client commands
-     * without a caller; these count as anonymous.
-     */
-    public static @Nullable CallerIdentity callerOf(LoggedCommand logged) {
-        if (logged.caller() != null) {
-            return logged.caller();
-        }
-        // Every version that supports these commands sets their caller, so without one they come from a node.
-        boolean issuedByNode = logged.command() instanceof ReportCheck
-                || (logged.command() instanceof SetClosed mode && mode.enforced());
-        return issuedByNode || logged.command().requiredPermission() == null ? null : CallerIdentity.anonymous("");
+    @Override
+    public void registerHandlers(CommandHandlers handlers) {
+        handlers.add(SetGrant.class, this::set);
+        handlers.add(RevokeGrant.class, command -> revoke(command.principal()));
+        handlers.addAlwaysDone(SetClosed.class, this::setEnforced);
     }
 
-    /** Returns the reason to reject the command's caller, or null if the caller is authorized. */
+    @Override
     public @Nullable RejectionReason authorize(LoggedCommand logged) {
-        CallerIdentity caller = callerOf(logged);
+        CallerIdentity caller = logged.effectiveCaller();
         RequiredPermission required = logged.command().requiredPermission();
         if (caller == null || required == null) {
             return null;
@@ -63,7 +63,7 @@ public final class GrantTable {
         return permissions.get().allows(required) ? null : RejectionReason.PERMISSION_DENIED;
     }
 
-    public CommandOutcome set(SetGrant command, ChangeStamp stamp) {
+    CommandOutcome set(SetGrant command) {
         Grant previous = grants.find(command.principal());
         boolean hasHash = !command.tokenHash().isEmpty();
         if (previous == null && !hasHash && command.principal().startsWith(CallerIdentity.TOKEN_PREFIX)) {
@@ -82,59 +82,67 @@ public final class GrantTable {
                 base.principal(),
                 command.rules(),
                 Objects.requireNonNullElse(command.note(), base.note()),
-                expiry(command, base, stamp),
+                expiry(command, base),
                 base.tokenHash());
         if (!grant.equals(previous)) {
             grants.put(grant.principal(), grant);
-            changed(access.enforced(), stamp);
+            changed(access.enforced());
         }
         return CommandOutcome.DONE;
     }
 
-    private static long expiry(SetGrant command, Grant base, ChangeStamp stamp) {
+    private long expiry(SetGrant command, Grant base) {
         Long after = command.expiresAfterMillis();
         if (after == null) {
             return base.expiresAtMillis();
         }
-        return after == Grant.NEVER ? Grant.NEVER : stamp.timeMillis() + after;
+        return after == Grant.NEVER ? Grant.NEVER : context.timeMillis() + after;
     }
 
-    public CommandOutcome revoke(String principal, ChangeStamp stamp) {
+    private CommandOutcome revoke(String principal) {
         if (grants.find(principal) == null) {
             return CommandOutcome.rejected(RejectionReason.GRANT_NOT_FOUND);
         }
         grants.remove(principal);
-        changed(access.enforced(), stamp);
+        changed(access.enforced());
         return CommandOutcome.DONE;
     }
 
-    public CommandOutcome setEnforced(boolean enforced, ChangeStamp stamp) {
-        if (enforced != access.enforced()) {
-            changed(enforced, stamp);
+    private void setEnforced(SetClosed command) {
+        if (command.enforced() != access.enforced()) {
+            changed(command.enforced());
         }
-        return CommandOutcome.DONE;
     }
 
-    public void removeExpired(ChangeStamp stamp) {
+    @Override
+    public void removeExpired() {
         for (Grant grant : grants.map().values()) {
-            if (grant.isExpiredAt(stamp.timeMillis())) {
-                revoke(grant.principal(), stamp);
+            if (grant.isExpiredAt(context.timeMillis())) {
+                revoke(grant.principal());
             }
         }
     }
 
-    private void changed(boolean enforced, ChangeStamp stamp) {
-        access = new AccessPolicy(enforced, stamp.revision(), grants.map());
+    private void changed(boolean enforced) {
+        access = new AccessPolicy(enforced, context.stamp().revision(), grants.map());
     }
 
-    public AccessPolicy access() {
+    @Override
+    public void collectChanges(LoggedCommand command, List<Change> changes) {
+        if (access.revision() == context.revision() + 1) {
+            changes.add(new AccessPolicyChange());
+        }
+    }
+
+    public AccessPolicy policy() {
         return access;
     }
 
     /**
      * Returns the grants' contribution to the state digest. It is 0 until access control is used, to match versions without access control.
      */
-    public long sum() {
+    @Override
+    public long digest() {
         boolean used = access.enforced() || access.revision() != 0;
         return grants.sum()
                 + (used

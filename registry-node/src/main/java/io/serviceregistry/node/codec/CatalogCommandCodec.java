@@ -1,0 +1,214 @@
+package io.serviceregistry.node.codec;
+
+import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
+import static io.serviceregistry.node.codec.FieldChecks.require;
+import static io.serviceregistry.node.codec.FieldChecks.requireAtMost;
+import static io.serviceregistry.node.codec.FieldChecks.text;
+
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.catalog.command.RemoveCritical;
+import io.serviceregistry.node.core.catalog.command.ReportCheck;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.proto.log.v1.Checks;
+import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
+import io.serviceregistry.proto.log.v1.Metadata;
+import io.serviceregistry.proto.log.v1.SetWideOverride;
+
+/** Converts the commands of the catalog domain to and from protobuf. */
+final class CatalogCommandCodec {
+    private CatalogCommandCodec() {}
+
+    static void register(CommandFormats formats) {
+        formats.encoder(RegisterInstance.class, CatalogCommandCodec::encodeRegister);
+        formats.decoder(CommandCase.REGISTER, LoggedCommand::getRegister, CatalogCommandCodec::registerInstance);
+        formats.encoder(UpdateInstance.class, CatalogCommandCodec::encodeUpdate);
+        formats.decoder(CommandCase.UPDATE, LoggedCommand::getUpdate, CatalogCommandCodec::update);
+        formats.encoder(ReportCheck.class, CatalogCommandCodec::encodeReportCheck);
+        formats.decoder(CommandCase.REPORT_CHECK, LoggedCommand::getReportCheck, CatalogCommandCodec::reportCheck);
+        formats.encoder(
+                DeregisterInstance.class,
+                (command, out) -> out.getDeregisterBuilder()
+                        .setKey(ModelCodec.toProto(command.key()))
+                        .setLeaseId(command.leaseId()));
+        formats.decoder(CommandCase.DEREGISTER, LoggedCommand::getDeregister, proto -> {
+            require(proto.hasKey(), proto, "key");
+            return new DeregisterInstance(ModelCodec.key(proto.getKey()), proto.getLeaseId());
+        });
+        formats.encoder(
+                RemoveCritical.class,
+                (command, out) -> out.getRemoveCriticalBuilder()
+                        .setProposerTerm(command.proposerTerm())
+                        .addAllLeaseIds(command.leaseIds()));
+        formats.decoder(CommandCase.REMOVE_CRITICAL, LoggedCommand::getRemoveCritical, proto -> {
+            requireAtMost(RemoveCritical.MAX_LEASES, proto.getLeaseIdsCount(), proto, "leases");
+            return new RemoveCritical(proto.getProposerTerm(), proto.getLeaseIdsList());
+        });
+        formats.encoder(SetOverride.class, CatalogCommandCodec::encodeSetOverride);
+        formats.decoder(CommandCase.SET_OVERRIDE, LoggedCommand::getSetOverride, CatalogCommandCodec::setOverride);
+        formats.decoder(
+                CommandCase.SET_WIDE_OVERRIDE, LoggedCommand::getSetWideOverride, CatalogCommandCodec::setWideOverride);
+        formats.encoder(ClearOverride.class, CatalogCommandCodec::encodeClearOverride);
+        formats.decoder(CommandCase.CLEAR_OVERRIDE, LoggedCommand::getClearOverride, proto -> {
+            require(proto.hasKey(), proto, "key");
+            return new ClearOverride(OverrideScope.of(ModelCodec.key(proto.getKey())));
+        });
+        formats.decoder(CommandCase.CLEAR_WIDE_OVERRIDE, LoggedCommand::getClearWideOverride, proto -> {
+            require(proto.hasScope(), proto, "scope");
+            return new ClearOverride(OverrideScopeCodec.wide(proto.getScope()));
+        });
+        formats.encoder(
+                ReleaseHold.class,
+                (command, out) -> out.getReleaseHoldBuilder()
+                        .setNamespace(text(command.service().namespace(), "namespace"))
+                        .setService(text(command.service().service(), "service")));
+        formats.decoder(
+                CommandCase.RELEASE_HOLD,
+                LoggedCommand::getReleaseHold,
+                proto -> new ReleaseHold(new ServiceKey(proto.getNamespace(), proto.getService())));
+    }
+
+    private static void encodeRegister(RegisterInstance command, LoggedCommand.Builder out) {
+        if (command.condition() != Condition.PREVIOUS_LEASE && command.previousLeaseId() != 0) {
+            throw new IllegalArgumentException("previousLeaseId: " + command.previousLeaseId()
+                    + " (expected: 0 with condition " + command.condition() + ')');
+        }
+        var register = io.serviceregistry.proto.log.v1.RegisterInstance.newBuilder()
+                .setSpec(ModelCodec.toProto(command.spec()))
+                .setExpectedRevision(command.expectedRevision());
+        out.setRegister(
+                switch (command.condition()) {
+                    case NONE -> register;
+                    case IF_ABSENT -> register.setIfAbsent(true);
+                    case PREVIOUS_LEASE -> register.setPreviousLeaseId(command.previousLeaseId());
+                });
+    }
+
+    private static RegisterInstance registerInstance(io.serviceregistry.proto.log.v1.RegisterInstance proto) {
+        require(proto.hasSpec(), proto, "spec");
+        Condition condition = switch (proto.getConditionCase()) {
+            case IF_ABSENT -> {
+                require(proto.getIfAbsent(), proto, "if_absent: true");
+                yield Condition.IF_ABSENT;
+            }
+            case PREVIOUS_LEASE_ID -> Condition.PREVIOUS_LEASE;
+            case CONDITION_NOT_SET -> Condition.NONE;
+        };
+        return new RegisterInstance(
+                ModelCodec.spec(proto.getSpec()), condition, proto.getPreviousLeaseId(), proto.getExpectedRevision());
+    }
+
+    private static void encodeUpdate(UpdateInstance command, LoggedCommand.Builder out) {
+        var update = out.getUpdateBuilder()
+                .setKey(ModelCodec.toProto(command.key()))
+                .setLeaseId(command.leaseId())
+                .setExpectedRevision(command.expectedRevision())
+                .setWeight(command.weight());
+        if (command.status() != null) {
+            update.setStatus(ModelCodec.toProto(command.status()));
+        }
+        if (command.metadata() != null) {
+            update.setMetadata(Metadata.newBuilder().addAllEntries(ModelCodec.toProto(command.metadata())));
+        }
+        if (command.checks() != null) {
+            update.setChecks(Checks.newBuilder().addAllChecks(CheckCodec.toProto(command.checks())));
+        }
+        if (command.origin() != null) {
+            update.setOrigin(ModelCodec.toProto(command.origin()));
+        }
+    }
+
+    private static UpdateInstance update(io.serviceregistry.proto.log.v1.UpdateInstance proto) {
+        require(proto.hasKey(), proto, "key");
+        rejectUnknown(proto.getMetadata());
+        rejectUnknown(proto.getChecks());
+        return new UpdateInstance(
+                ModelCodec.key(proto.getKey()),
+                proto.getLeaseId(),
+                proto.getExpectedRevision(),
+                ModelCodec.optionalStatus(proto.getStatus(), "UpdateInstance"),
+                proto.hasMetadata() ? ModelCodec.metadata(proto.getMetadata().getEntriesList()) : null,
+                proto.hasChecks() ? CheckCodec.checks(proto.getChecks().getChecksList()) : null,
+                proto.getWeight(),
+                proto.hasOrigin() ? ModelCodec.origin(proto.getOrigin()) : null);
+    }
+
+    private static void encodeReportCheck(ReportCheck command, LoggedCommand.Builder out) {
+        var report = out.getReportCheckBuilder()
+                .setKey(ModelCodec.toProto(command.key()))
+                .setLeaseId(command.leaseId())
+                .setName(text(command.name(), "name"))
+                .setStatusValue(command.status().number())
+                .setOutput(text(command.output(), "output"));
+        if (command.probe() != null) {
+            report.setProbe(CheckCodec.toProto(command.probe()));
+        }
+    }
+
+    private static ReportCheck reportCheck(io.serviceregistry.proto.log.v1.ReportCheck proto) {
+        require(proto.hasKey(), proto, "key");
+        return new ReportCheck(
+                ModelCodec.key(proto.getKey()),
+                proto.getLeaseId(),
+                proto.getName(),
+                CheckCodec.status(proto, proto.getStatusValue()),
+                proto.getOutput(),
+                proto.hasProbe() ? CheckCodec.probe(proto.getProbe()) : null);
+    }
+
+    private static void encodeSetOverride(SetOverride command, LoggedCommand.Builder out) {
+        var status = ModelCodec.toProto(command.status());
+        String reason = text(command.reason(), "reason");
+        String owner = text(command.owner(), "owner");
+        if (command.scope().isWide()) {
+            out.getSetWideOverrideBuilder()
+                    .setScope(OverrideScopeCodec.wide(command.scope()))
+                    .setStatus(status)
+                    .setReason(reason)
+                    .setOwner(owner)
+                    .setExpiresAfterMillis(command.expiresAfterMillis());
+        } else {
+            out.getSetOverrideBuilder()
+                    .setKey(OverrideScopeCodec.key(command.scope()))
+                    .setStatus(status)
+                    .setReason(reason)
+                    .setOwner(owner)
+                    .setExpiresAfterMillis(command.expiresAfterMillis());
+        }
+    }
+
+    private static SetOverride setOverride(io.serviceregistry.proto.log.v1.SetOverride proto) {
+        require(proto.hasKey(), proto, "key");
+        return new SetOverride(
+                OverrideScope.of(ModelCodec.key(proto.getKey())),
+                ModelCodec.status(proto.getStatus(), "SetOverride"),
+                proto.getReason(),
+                proto.getOwner(),
+                proto.getExpiresAfterMillis());
+    }
+
+    private static SetOverride setWideOverride(SetWideOverride proto) {
+        require(proto.hasScope(), proto, "scope");
+        return new SetOverride(
+                OverrideScopeCodec.wide(proto.getScope()),
+                ModelCodec.status(proto.getStatus(), "SetWideOverride"),
+                proto.getReason(),
+                proto.getOwner(),
+                proto.getExpiresAfterMillis());
+    }
+
+    private static void encodeClearOverride(ClearOverride command, LoggedCommand.Builder out) {
+        if (command.scope().isWide()) {
+            out.getClearWideOverrideBuilder().setScope(OverrideScopeCodec.wide(command.scope()));
+        } else {
+            out.getClearOverrideBuilder().setKey(OverrideScopeCodec.key(command.scope()));
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.serviceregistry.node.codec;
+
+import static io.serviceregistry.node.codec.FieldChecks.byNumber;
+import static io.serviceregistry.node.codec.FieldChecks.corrupt;
+import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
+import static io.serviceregistry.node.codec.FieldChecks.require;
+import static io.serviceregistry.node.codec.FieldChecks.text;
+
+import com.google.protobuf.Message;
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.state.PreservedService;
+import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.proto.log.v1.DeedRecord;
+import io.serviceregistry.proto.log.v1.HoldRecord;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.LapseRecord;
+import io.serviceregistry.proto.log.v1.OverrideRecord;
+import io.serviceregistry.proto.log.v1.ServiceRecord;
+import io.serviceregistry.proto.log.v1.WideOverrideRecord;
+
+/** Converts the snapshot records of the catalog domain to and from protobuf. */
+final class CatalogRecordCodec {
+    private static final ChangeReason[] REASONS = ChangeReason.values();
+
+    private CatalogRecordCodec() {}
+
+    static ServiceRecord toProto(Service service) {
+        return ServiceRecord.newBuilder()
+                .setNamespace(text(service.key().namespace(), "namespace"))
+                .setService(text(service.key().service(), "service"))
+                .setModifiedRevision(service.modifiedRevision())
+                .build();
+    }
+
+    static ServiceKey service(ServiceRecord proto) {
+        rejectUnknown(proto);
+        return new ServiceKey(proto.getNamespace(), proto.getService());
+    }
+
+    static InstanceRecord toProto(Instance instance) {
+        InstanceRecord.Builder proto = InstanceRecord.newBuilder()
+                .setSpec(ModelCodec.toProto(instance.spec()))
+                .setLeaseId(instance.leaseId())
+                .setRegisteredRevision(instance.registeredRevision())
+                .setModifiedRevision(instance.modifiedRevision())
+                .setRegisteredAtMillis(instance.registeredAtMillis())
+                .setModifiedAtMillis(instance.modifiedAtMillis())
+                .setReason(instance.reason().number())
+                .setLapses(instance.expiryCount());
+        if (instance.expired()) {
+            proto.setLapsedAtMillis(instance.expiredAtMillis());
+        }
+        return proto.build();
+    }
+
+    /** Decodes an instance, reusing its service's key object and interning the values that it has in common with other instances. */
+    static Instance instance(InstanceRecord proto, ServiceKey service, ValueInterner interner) {
+        rejectUnknown(proto);
+        require(proto.hasSpec(), proto, "spec");
+        require(proto.getSpec().hasKey(), proto, "spec.key");
+        InstanceKey key = ModelCodec.key(proto.getSpec().getKey(), service);
+        if (!key.service().equals(service)) {
+            throw corrupt(proto, "service: " + key.service() + " (expected: " + service + ')');
+        }
+        if (proto.hasLapsedAtMillis() && proto.getLapsedAtMillis() == Instance.NOT_EXPIRED) {
+            throw corrupt(proto, "lapsed_at_millis: " + Instance.NOT_EXPIRED + " (expected: a time)");
+        }
+        return new Instance(
+                interner.intern(ModelCodec.spec(proto.getSpec(), key)),
+                proto.getLeaseId(),
+                proto.getRegisteredRevision(),
+                proto.getModifiedRevision(),
+                proto.getRegisteredAtMillis(),
+                proto.getModifiedAtMillis(),
+                reason(proto.getReason(), proto),
+                proto.getLapses(),
+                proto.hasLapsedAtMillis() ? proto.getLapsedAtMillis() : Instance.NOT_EXPIRED);
+    }
+
+    static OverrideRecord toProto(StatusOverride override) {
+        return OverrideRecord.newBuilder()
+                .setKey(OverrideScopeCodec.key(override.scope()))
+                .setStatus(ModelCodec.toProto(override.status()))
+                .setReason(text(override.reason(), "reason"))
+                .setOwner(text(override.owner(), "owner"))
+                .setExpiresAtMillis(override.expiresAtMillis())
+                .build();
+    }
+
+    static StatusOverride override(OverrideRecord proto) {
+        rejectUnknown(proto);
+        require(proto.hasKey(), proto, "key");
+        return new StatusOverride(
+                OverrideScope.of(ModelCodec.key(proto.getKey())),
+                ModelCodec.status(proto.getStatus(), "OverrideRecord"),
+                proto.getReason(),
+                proto.getOwner(),
+                proto.getExpiresAtMillis());
+    }
+
+    static WideOverrideRecord toWideProto(StatusOverride override) {
+        return WideOverrideRecord.newBuilder()
+                .setScope(OverrideScopeCodec.wide(override.scope()))
+                .setStatus(ModelCodec.toProto(override.status()))
+                .setReason(text(override.reason(), "reason"))
+                .setOwner(text(override.owner(), "owner"))
+                .setExpiresAtMillis(override.expiresAtMillis())
+                .build();
+    }
+
+    static StatusOverride override(WideOverrideRecord proto) {
+        rejectUnknown(proto);
+        require(proto.hasScope(), proto, "scope");
+        return new StatusOverride(
+                OverrideScopeCodec.wide(proto.getScope()),
+                ModelCodec.status(proto.getStatus(), "WideOverrideRecord"),
+                proto.getReason(),
+                proto.getOwner(),
+                proto.getExpiresAtMillis());
+    }
+
+    static LapseRecord toProto(RecentExpiry expiry) {
+        return LapseRecord.newBuilder()
+                .setLeaseId(expiry.leaseId())
+                .setNamespace(text(expiry.service().namespace(), "namespace"))
+                .setService(text(expiry.service().service(), "service"))
+                .setCountsUntilMillis(expiry.countsUntilMillis())
+                .setRemoved(expiry.removed())
+                .setZone(text(expiry.zone(), "zone"))
+                .build();
+    }
+
+    static RecentExpiry expiry(LapseRecord proto) {
+        rejectUnknown(proto);
+        ServiceKey service = new ServiceKey(proto.getNamespace(), proto.getService());
+        return new RecentExpiry(
+                proto.getLeaseId(), service, proto.getCountsUntilMillis(), proto.getRemoved(), proto.getZone());
+    }
+
+    static HoldRecord toProto(PreservedService preserved) {
+        return HoldRecord.newBuilder()
+                .setNamespace(text(preserved.service().namespace(), "namespace"))
+                .setService(text(preserved.service().service(), "service"))
+                .setUntilMillis(preserved.untilMillis())
+                .setEnough(preserved.minLive())
+                .build();
+    }
+
+    static PreservedService preserved(HoldRecord proto) {
+        rejectUnknown(proto);
+        return new PreservedService(
+                new ServiceKey(proto.getNamespace(), proto.getService()), proto.getUntilMillis(), proto.getEnough());
+    }
+
+    static DeedRecord toProto(HistoryRecord historyRecord) {
+        return DeedRecord.newBuilder()
+                .setNumber(historyRecord.number())
+                .setRevision(historyRecord.revision())
+                .setWallMillis(historyRecord.wallMillis())
+                .setKey(ModelCodec.toProto(historyRecord.key()))
+                .setReason(historyRecord.reason().number())
+                .setCaller(historyRecord.caller())
+                .setAddress(historyRecord.address())
+                .setDetail(historyRecord.detail())
+                .build();
+    }
+
+    static HistoryRecord historyRecord(DeedRecord proto, ValueInterner shared) {
+        rejectUnknown(proto);
+        require(proto.hasKey(), proto, "key");
+        InstanceKey key = ModelCodec.key(proto.getKey());
+        return new HistoryRecord(
+                proto.getNumber(),
+                proto.getRevision(),
+                proto.getWallMillis(),
+                InstanceKey.of(
+                        shared.text(key.service().namespace()),
+                        shared.text(key.service().service()),
+                        key.instanceId()),
+                reason(proto.getReason(), proto),
+                shared.text(proto.getCaller()),
+                shared.text(proto.getAddress()),
+                shared.text(proto.getDetail()));
+    }
+
+    private static ChangeReason reason(int number, Message proto) {
+        return byNumber(REASONS, ChangeReason::number, number, proto, "reason");
+    }
+}

@@ -1,0 +1,123 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.catalog.command.RemoveCritical;
+import io.serviceregistry.node.core.catalog.command.ReportCheck;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
+import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.common.Change;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.ApplyContext;
+import io.serviceregistry.node.core.kernel.CommandHandlers;
+import io.serviceregistry.node.core.kernel.Domain;
+import io.serviceregistry.node.core.lease.state.LeaseDomain;
+import java.util.List;
+import org.pcollections.TreePMap;
+
+/** The catalog domain: services and their instances, status overrides, self-preservation, and the history of instance changes. */
+public final class CatalogDomain implements Domain {
+    private final ApplyContext context;
+    private final InstanceCatalog catalog;
+    private final OverrideTable overrides;
+    private final SelfPreservation preservation;
+    private final HistoryTable history;
+    private final ChangeCollector collector;
+    private final InstanceLeaseHandler expiry;
+    private final InstanceCommandHandler instanceCommands;
+    private final OverrideCommandHandler overrideCommands;
+
+    public CatalogDomain(
+            ApplyContext context,
+            LeaseDomain leases,
+            TreePMap<ServiceKey, Service> services,
+            TreePMap<OverrideScope, StatusOverride> overrides,
+            TreePMap<Long, RecentExpiry> expiries,
+            TreePMap<ServiceKey, PreservedService> preserved,
+            TreePMap<Long, HistoryRecord> history) {
+        this.context = context;
+        this.catalog = new InstanceCatalog(services);
+        this.overrides = new OverrideTable(overrides);
+        this.preservation = new SelfPreservation(expiries, preserved, catalog.liveness(), context.timeMillis());
+        this.history = new HistoryTable(history);
+        collector = new ChangeCollector(catalog, this.overrides, preservation);
+        expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, collector);
+        instanceCommands =
+                new InstanceCommandHandler(context, catalog, leases.table(), preservation, collector, expiry);
+        overrideCommands = new OverrideCommandHandler(context, catalog, this.overrides, collector);
+        leases.registerOwner(InstanceKey.class, expiry);
+    }
+
+    @Override
+    public void registerHandlers(CommandHandlers handlers) {
+        handlers.add(RegisterInstance.class, instanceCommands::register);
+        handlers.add(UpdateInstance.class, instanceCommands::update);
+        handlers.add(ReportCheck.class, instanceCommands::reportCheck);
+        handlers.add(DeregisterInstance.class, instanceCommands::deregister);
+        handlers.add(SetOverride.class, overrideCommands::setOverride);
+        handlers.add(ClearOverride.class, overrideCommands::clearOverride);
+        handlers.add(ReleaseHold.class, expiry::releaseHold);
+        handlers.addAlwaysDone(RemoveCritical.class, expiry::removeCritical);
+    }
+
+    @Override
+    public void onEntry() {
+        preservation.age(context.timeMillis());
+    }
+
+    @Override
+    public void removeExpired() {
+        overrideCommands.removeExpired();
+        preservation.due(context.timeMillis()).forEach(expiry::release);
+    }
+
+    @Override
+    public void collectChanges(LoggedCommand command, List<Change> changes) {
+        List<InstanceChange> collected = collector.drain();
+        if (!collected.isEmpty()) {
+            changes.addAll(collected);
+            if (context.featureLevel() >= FeatureLevel.ACCESS_CONTROL) {
+                history.append(collected, context.stamp().revision(), command.effectiveCaller(), context.wallMillis());
+            }
+        }
+    }
+
+    @Override
+    public long digest() {
+        return catalog.sum() + overrides.sum() + preservation.sum() + history.sum();
+    }
+
+    public TreePMap<ServiceKey, Service> services() {
+        return catalog.services();
+    }
+
+    /** Returns the number of instances. */
+    public int size() {
+        return catalog.size();
+    }
+
+    public TreePMap<OverrideScope, StatusOverride> overrides() {
+        return overrides.map();
+    }
+
+    public TreePMap<Long, RecentExpiry> expiries() {
+        return preservation.expiries();
+    }
+
+    public TreePMap<ServiceKey, PreservedService> preserved() {
+        return preservation.preserved();
+    }
+
+    public TreePMap<Long, HistoryRecord> history() {
+        return history.records();
+    }
+}

@@ -1,0 +1,176 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance;
+import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.catalog.command.ReportCheck;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.kernel.ApplyContext;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.state.LeaseTable;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the commands that register, update and deregister instances, and that report the results of health checks. */
+final class InstanceCommandHandler {
+    private final ApplyContext context;
+    private final InstanceCatalog catalog;
+    private final LeaseTable leases;
+    private final SelfPreservation preservation;
+    private final ChangeCollector changes;
+    private final InstanceLeaseHandler expiry;
+
+    InstanceCommandHandler(
+            ApplyContext context,
+            InstanceCatalog catalog,
+            LeaseTable leases,
+            SelfPreservation preservation,
+            ChangeCollector changes,
+            InstanceLeaseHandler expiry) {
+        this.context = context;
+        this.catalog = catalog;
+        this.leases = leases;
+        this.preservation = preservation;
+        this.changes = changes;
+        this.expiry = expiry;
+    }
+
+    CommandOutcome register(RegisterInstance command) {
+        InstanceKey key = command.spec().key();
+        Instance previous = catalog.find(key);
+        CommandOutcome rejection = previous == null ? checkNew(command) : checkExisting(previous, command);
+        if (rejection != null) {
+            return rejection;
+        }
+        InstanceSpec requested = supportsProbes()
+                ? CheckResultMerger.afterRegistration(
+                        previous == null ? null : previous.spec(), command.spec(), context.timeMillis())
+                : command.spec();
+        if (!CheckResultMerger.canBeProbed(requested)) {
+            return CommandOutcome.rejected(RejectionReason.PROBE_REFUSED);
+        }
+        ChangeReason reason = previous == null ? ChangeReason.REGISTERED : ChangeReason.REPLACED;
+        changes.touch(key, reason);
+        if (previous != null) {
+            leases.replace(previous.leaseId(), key);
+            preservation.recovered(previous.leaseId());
+        }
+        InstanceSpec spec = requested.toBuilder()
+                .key(previous == null ? catalog.internKey(key) : previous.key())
+                .build();
+        Lease lease = leases.grant(spec.key(), spec.ttlMillis(), context.timeMillis());
+        catalog.put(Instance.registered(spec, lease.id(), context.stamp(), reason));
+        expiry.releaseIfRecovered(key.service());
+        return new CommandOutcome.Registered(lease.id());
+    }
+
+    private @Nullable CommandOutcome checkExisting(Instance previous, RegisterInstance command) {
+        if (command.expectedRevision() != 0 && command.expectedRevision() != previous.modifiedRevision()) {
+            return new CommandOutcome.Rejected(RejectionReason.REVISION_MISMATCH, previous.modifiedRevision());
+        }
+        if (command.condition() == Condition.IF_ABSENT) {
+            return new CommandOutcome.Rejected(RejectionReason.INSTANCE_EXISTS, previous.leaseId());
+        }
+        if (command.condition() == Condition.PREVIOUS_LEASE && previous.leaseId() > command.previousLeaseId()) {
+            return new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, previous.leaseId());
+        }
+        return null;
+    }
+
+    private @Nullable CommandOutcome checkNew(RegisterInstance command) {
+        if (command.expectedRevision() != 0) {
+            return CommandOutcome.rejected(RejectionReason.INSTANCE_NOT_FOUND);
+        }
+        if (command.condition() == Condition.PREVIOUS_LEASE && leases.wasReplaced(command.previousLeaseId())) {
+            return CommandOutcome.rejected(RejectionReason.LEASE_REPLACED);
+        }
+        ClusterSettings settings = context.settings();
+        if (catalog.sizeOf(command.spec().key().service()) >= settings.maxInstancesPerService()) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_INSTANCES, settings.maxInstancesPerService());
+        }
+        if (catalog.size() >= settings.maxInstances()) {
+            return new CommandOutcome.Rejected(RejectionReason.REGISTRY_FULL, settings.maxInstances());
+        }
+        return null;
+    }
+
+    CommandOutcome update(UpdateInstance command) {
+        Instance instance = catalog.find(command.key());
+        if (instance == null || isFenced(instance, command.leaseId())) {
+            return reject(instance, command.leaseId());
+        }
+        if (command.expectedRevision() != UpdateInstance.ANY
+                && command.expectedRevision() != instance.modifiedRevision()) {
+            return new CommandOutcome.Rejected(RejectionReason.REVISION_MISMATCH, instance.modifiedRevision());
+        }
+        InstanceSpec updated = command.appliedTo(instance.spec());
+        if (supportsProbes() && command.checks() != null) {
+            updated = CheckResultMerger.afterUpdate(instance.spec(), updated, context.timeMillis());
+        }
+        return CheckResultMerger.canBeProbed(updated)
+                ? change(instance, updated)
+                : CommandOutcome.rejected(RejectionReason.PROBE_REFUSED);
+    }
+
+    private boolean supportsProbes() {
+        return context.featureLevel() >= FeatureLevel.PROBES;
+    }
+
+    CommandOutcome reportCheck(ReportCheck command) {
+        Instance instance = catalog.find(command.key());
+        if (instance == null || isFenced(instance, command.leaseId())) {
+            return reject(instance, command.leaseId());
+        }
+        HealthCheck check = instance.spec().findCheck(command.name()).orElse(null);
+        if (check == null || (command.probe() != null && !check.hasProbe(command.probe()))) {
+            return CommandOutcome.rejected(RejectionReason.CHECK_NOT_FOUND);
+        }
+        return change(instance, CheckResultMerger.afterReport(instance.spec(), command, context.timeMillis()));
+    }
+
+    private CommandOutcome change(Instance instance, InstanceSpec updated) {
+        if (updated.equals(instance.spec())) {
+            return new CommandOutcome.Updated(instance.modifiedRevision());
+        }
+        changes.touch(instance.key(), ChangeReason.UPDATED);
+        catalog.put(instance.updated(updated, context.stamp()));
+        return new CommandOutcome.Updated(context.stamp().revision());
+    }
+
+    CommandOutcome deregister(DeregisterInstance command) {
+        Instance instance = catalog.find(command.key());
+        if (instance == null || isFenced(instance, command.leaseId())) {
+            return reject(instance, command.leaseId());
+        }
+        changes.touch(command.key(), ChangeReason.DEREGISTERED);
+        preservation.recovered(instance.leaseId());
+        leases.remove(instance.leaseId());
+        catalog.remove(instance.key(), context.stamp().revision());
+        return CommandOutcome.DONE;
+    }
+
+    /** Fencing check: returns true if the caller gave a lease id that is not the instance's current lease. */
+    private static boolean isFenced(Instance instance, long leaseId) {
+        return leaseId != UpdateInstance.ANY && leaseId != instance.leaseId();
+    }
+
+    /** Returns the rejection of a command whose instance does not exist, or whose caller is fenced. */
+    private CommandOutcome reject(@Nullable Instance instance, long leaseId) {
+        if (leaseId == UpdateInstance.ANY) {
+            return CommandOutcome.rejected(RejectionReason.INSTANCE_NOT_FOUND);
+        }
+        if (instance != null && leaseId < instance.leaseId()) {
+            return new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, instance.leaseId());
+        }
+        return CommandOutcome.rejected(
+                leases.wasReplaced(leaseId) ? RejectionReason.LEASE_REPLACED : RejectionReason.LEASE_UNKNOWN);
+    }
+}

@@ -1,0 +1,231 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.command.ReleaseHold;
+import io.serviceregistry.node.core.catalog.command.RemoveCritical;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.ApplyContext;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.state.LeaseDomain;
+import io.serviceregistry.node.core.lease.state.LeaseOwnerHandler;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Expires, revives and removes instances along with their leases, and starts and ends the self-preservation of their services. */
+final class InstanceLeaseHandler implements LeaseOwnerHandler {
+    private final ApplyContext context;
+    private final InstanceCatalog catalog;
+    private final LeaseDomain leases;
+    private final SelfPreservation preservation;
+    private final ChangeCollector changes;
+
+    // The services and zones that the current batch of renewals or expiries has affected. Empty between commands.
+    private final SortedSet<ServiceKey> services = new TreeSet<>();
+    private final SortedSet<String> zones = new TreeSet<>();
+
+    InstanceLeaseHandler(
+            ApplyContext context,
+            InstanceCatalog catalog,
+            LeaseDomain leases,
+            SelfPreservation preservation,
+            ChangeCollector changes) {
+        this.context = context;
+        this.catalog = catalog;
+        this.leases = leases;
+        this.preservation = preservation;
+        this.changes = changes;
+    }
+
+    @Override
+    public boolean isExpired(Lease lease) {
+        return instanceOf(lease).expired();
+    }
+
+    @Override
+    public void onRevived(Lease lease) {
+        Instance instance = instanceOf(lease);
+        changes.touch(instance.key(), ChangeReason.RECOVERED);
+        catalog.put(instance.recovered(context.stamp()));
+        preservation.recovered(lease.id());
+        services.add(instance.key().service());
+    }
+
+    @Override
+    public void afterRevivals() {
+        services.forEach(this::releaseIfRecovered);
+        services.clear();
+    }
+
+    @Override
+    public void beforeExpiries() {
+        preservation.evictOld(context.timeMillis(), detectsPartitions() ? SelfPreservation.RETENTION_MILLIS : 0);
+    }
+
+    @Override
+    public void onExpired(Lease lease) {
+        Instance instance = instanceOf(lease);
+        String zone = instance.spec().zone();
+        changes.touch(instance.key(), ChangeReason.LAPSED);
+        catalog.put(instance.expired(context.stamp()));
+        preservation.expired(lease, detectsPartitions() ? zone : ZoneLiveness.ALL_ZONES, context.timeMillis());
+        services.add(instance.key().service());
+        zones.add(zone);
+    }
+
+    @Override
+    public void afterExpiries() {
+        if (detectsPartitions()) {
+            preserveIfPartitioned();
+        } else {
+            services.forEach(this::preserveIfMassExpiry);
+        }
+        services.clear();
+        zones.clear();
+    }
+
+    @Override
+    public boolean isRemovable(Lease lease) {
+        return instanceOf(lease).isRemovableAt(context.timeMillis());
+    }
+
+    @Override
+    public boolean isPreserved(Lease lease) {
+        return preservation.preserved(InstanceKey.ownerOf(lease).service());
+    }
+
+    @Override
+    public void onRemoved(Lease lease) {
+        InstanceKey key = InstanceKey.ownerOf(lease);
+        changes.touch(key, ChangeReason.EXPIRED);
+        preservation.removed(lease.id());
+        catalog.remove(key, context.stamp().revision());
+    }
+
+    void removeCritical(RemoveCritical command) {
+        if (!leases.mayExpire(command.proposerTerm())) {
+            return;
+        }
+        for (long leaseId : command.leaseIds()) {
+            Lease lease = leases.table().find(leaseId);
+            if (lease != null
+                    && lease.owner() instanceof InstanceKey
+                    && instanceOf(lease).criticalRemovalAtMillis(leases.graceUntilMillis()) <= context.timeMillis()) {
+                leases.removeUnlessPreserved(lease);
+            }
+        }
+    }
+
+    private void preserveIfMassExpiry(ServiceKey service) {
+        if (!preservation.preserved(service)
+                && preservation.isMassExpiry(service, catalog.sizeOf(service), context.settings())) {
+            preserve(service, PreservedService.ALL);
+        }
+    }
+
+    private boolean detectsPartitions() {
+        return context.featureLevel() >= FeatureLevel.PARTITION_DETECTION;
+    }
+
+    /**
+     * Checks whether the zones in which leases just expired, or the whole registry, appear partitioned. If so, considers self-preservation
+     * for every service with a recent expiry there, including services whose leases expired earlier.
+     */
+    private void preserveIfPartitioned() {
+        if (zones.isEmpty()) {
+            return;
+        }
+        zones.add(ZoneLiveness.ALL_ZONES);
+        zones.removeIf(zone ->
+                !catalog.liveness().isUnresponsive(zone, context.settings().massExpiryMinLeases()));
+        if (!zones.isEmpty()) {
+            preservation.affectedServices(zones).forEach(this::preserveIfTooFewLive);
+        }
+    }
+
+    private void preserveIfTooFewLive(ServiceKey key) {
+        Service service =
+                Objects.requireNonNull(catalog.find(key), "an expired instance stays registered until it is removed");
+        List<RecentExpiry> expiries = preservation.expiriesOf(key);
+        long minLive = PreservationThreshold.minLive(
+                service,
+                expiries.size(),
+                () -> oldestRenewalMillis(expiries),
+                context.settings().massExpiryPercent());
+        if (minLive != PreservedService.ALL) {
+            preserve(key, minLive);
+        }
+    }
+
+    private long oldestRenewalMillis(List<RecentExpiry> expiries) {
+        return expiries.stream()
+                .flatMap(expiry -> Stream.ofNullable(leases.table().find(expiry.leaseId())))
+                .mapToLong(lease -> lease.deadlineMillis() - lease.ttlMillis())
+                .min()
+                .orElseThrow();
+    }
+
+    private void preserve(ServiceKey service, long minLive) {
+        touchPreserved(service, instance -> instance.touched(context.stamp(), ChangeReason.HELD));
+        preservation.preserve(new PreservedService(
+                service, context.timeMillis() + context.settings().maxPreservationMillis(), minLive));
+    }
+
+    /**
+     * Ends self-preservation if the service has enough live instances again. The remaining expired instances may be about to recover too,
+     * so their removal delay restarts.
+     */
+    void releaseIfRecovered(ServiceKey key) {
+        Service service = catalog.find(key);
+        if (service != null && preservation.hasRecovered(service)) {
+            touchPreserved(key, instance -> instance.preservationEnded(context.stamp()));
+            preservation.release(key);
+        }
+    }
+
+    /**
+     * Records the start or end of self-preservation as a change to each retained instance. Must be called before the transition, to capture
+     * the previous state. An instance that expired in this same command keeps that change reason.
+     */
+    private void touchPreserved(ServiceKey service, UnaryOperator<Instance> touched) {
+        for (RecentExpiry expiry : preservation.expiriesOf(service)) {
+            Lease lease = leases.table().find(expiry.leaseId());
+            if (lease != null) {
+                changes.touch(InstanceKey.ownerOf(lease), ChangeReason.HELD);
+                Instance instance = instanceOf(lease);
+                if (instance.modifiedRevision() != context.stamp().revision()) {
+                    catalog.put(touched.apply(instance));
+                }
+            }
+        }
+    }
+
+    CommandOutcome releaseHold(ReleaseHold command) {
+        if (!preservation.preserved(command.service())) {
+            return CommandOutcome.rejected(RejectionReason.SERVICE_NOT_HELD);
+        }
+        release(command.service());
+        return CommandOutcome.DONE;
+    }
+
+    void release(ServiceKey service) {
+        touchPreserved(service, instance -> instance.touched(context.stamp(), ChangeReason.HELD));
+        preservation.release(service);
+    }
+
+    private Instance instanceOf(Lease lease) {
+        Instance instance = catalog.find(InstanceKey.ownerOf(lease));
+        if (instance == null || instance.leaseId() != lease.id()) {
+            throw new IllegalStateException("lease " + lease.id() + " without its instance " + lease.owner());
+        }
+        return instance;
+    }
+}

@@ -1,0 +1,88 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import io.serviceregistry.node.core.catalog.ChangeReason;
+import io.serviceregistry.node.core.catalog.Instance;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.command.ClearOverride;
+import io.serviceregistry.node.core.catalog.command.SetOverride;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.kernel.ApplyContext;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Sets, clears and expires status overrides. */
+final class OverrideCommandHandler {
+    private final ApplyContext context;
+    private final InstanceCatalog catalog;
+    private final OverrideTable overrides;
+    private final ChangeCollector changes;
+
+    OverrideCommandHandler(
+            ApplyContext context, InstanceCatalog catalog, OverrideTable overrides, ChangeCollector changes) {
+        this.context = context;
+        this.catalog = catalog;
+        this.overrides = overrides;
+        this.changes = changes;
+    }
+
+    CommandOutcome setOverride(SetOverride command) {
+        OverrideScope scope = command.scope();
+        CommandOutcome rejection = overrides.find(scope) == null ? checkNew(scope) : null;
+        if (rejection != null) {
+            return rejection;
+        }
+        long expiresAtMillis = command.expiresAfterMillis() == StatusOverride.NEVER
+                ? StatusOverride.NEVER
+                : context.timeMillis() + command.expiresAfterMillis();
+        StatusOverride override =
+                new StatusOverride(scope, command.status(), command.reason(), command.owner(), expiresAtMillis);
+        if (!override.equals(overrides.find(scope))) {
+            changeOverride(scope, () -> overrides.put(override));
+        }
+        return CommandOutcome.DONE;
+    }
+
+    private @Nullable CommandOutcome checkNew(OverrideScope scope) {
+        if (scope.isWide()) {
+            return overrides.wideCount() < OverrideTable.MAX_WIDE
+                    ? null
+                    : new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, OverrideTable.MAX_WIDE);
+        }
+        return overrides.instanceCount() < context.settings().maxInstances()
+                ? null
+                : new CommandOutcome.Rejected(
+                        RejectionReason.REGISTRY_FULL, context.settings().maxInstances());
+    }
+
+    CommandOutcome clearOverride(ClearOverride command) {
+        if (overrides.find(command.scope()) == null) {
+            return CommandOutcome.rejected(RejectionReason.OVERRIDE_NOT_FOUND);
+        }
+        changeOverride(command.scope(), () -> overrides.remove(command.scope()));
+        return CommandOutcome.DONE;
+    }
+
+    void removeExpired() {
+        overrides
+                .expired(context.timeMillis())
+                .forEach(due -> changeOverride(due.scope(), () -> overrides.remove(due.scope())));
+    }
+
+    /** Runs a change to the status overrides, and records a change only for the instances whose effective override differs afterwards. */
+    private void changeOverride(OverrideScope scope, Runnable change) {
+        List<InstanceView> before =
+                catalog.within(scope).stream().map(changes::view).toList();
+        change.run();
+        for (InstanceView view : before) {
+            Instance instance = view.instance();
+            if (!Objects.equals(view.override(), overrides.effectiveFor(instance.spec()))) {
+                changes.touch(instance.key(), view, ChangeReason.OVERRIDDEN);
+                catalog.put(instance.touched(context.stamp(), ChangeReason.OVERRIDDEN));
+            }
+        }
+    }
+}

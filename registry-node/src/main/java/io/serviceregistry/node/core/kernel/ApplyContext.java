@@ -1,0 +1,82 @@
+package io.serviceregistry.node.core.kernel;
+
+import io.serviceregistry.node.core.common.ChangeStamp;
+import io.serviceregistry.node.core.common.ClusterSettings;
+
+/** The replicated values that all domains read: log position, registry time, revision, settings and feature level. The kernel advances them. */
+public final class ApplyContext {
+    long term;
+    long logIndex;
+    long revision;
+    long timeMillis;
+    long wallMillis;
+    long requestCutoffMillis;
+    private ClusterSettings settings;
+    private int featureLevel;
+
+    public ApplyContext(
+            long term,
+            long logIndex,
+            long revision,
+            long timeMillis,
+            long requestCutoffMillis,
+            ClusterSettings settings,
+            int featureLevel) {
+        this.term = term;
+        this.logIndex = logIndex;
+        this.revision = revision;
+        this.timeMillis = timeMillis;
+        this.requestCutoffMillis = requestCutoffMillis;
+        this.settings = settings;
+        this.featureLevel = featureLevel;
+    }
+
+    public long term() {
+        return term;
+    }
+
+    public long logIndex() {
+        return logIndex;
+    }
+
+    public long revision() {
+        return revision;
+    }
+
+    /** Returns the registry time. */
+    public long timeMillis() {
+        return timeMillis;
+    }
+
+    /** Returns the current entry's wall-clock time, which may only be recorded for display. */
+    public long wallMillis() {
+        return wallMillis;
+    }
+
+    /** Returns the registry time up to which the outcomes of requests may have been discarded. */
+    public long requestCutoffMillis() {
+        return requestCutoffMillis;
+    }
+
+    public ClusterSettings settings() {
+        return settings;
+    }
+
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    /** Returns the revision and time of the changes that the current command makes. */
+    public ChangeStamp stamp() {
+        return new ChangeStamp(revision + 1, timeMillis);
+    }
+
+    public void adopt(ClusterSettings newSettings) {
+        settings = newSettings;
+    }
+
+    /** Raises the feature level. A lower level is ignored. */
+    public void raiseFeatureLevel(int level) {
+        featureLevel = Math.max(featureLevel, level);
+    }
+}
