@@ -39,8 +39,8 @@ class DocumentationLinksTest {
 
     @Test
     void theConfigurationPageListsEveryKeyOfTheReferenceFileWithItsDefault() {
-        String page = Deployment.text("docs/reference/configuration.md");
-        Matcher line = SETTING.matcher(Deployment.text("cluster-config/node.yaml"));
+        String page = DeploymentFiles.text("docs/reference/configuration.md");
+        Matcher line = SETTING.matcher(DeploymentFiles.text("cluster-config/node.yaml"));
         String section = "";
         int keys = 0;
         while (line.find()) {
