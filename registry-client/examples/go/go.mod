@@ -1,0 +1,3 @@
+module example.com/registry-client
+
+go 1.19
