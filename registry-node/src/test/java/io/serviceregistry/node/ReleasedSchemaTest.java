@@ -1,5 +1,8 @@
 package io.serviceregistry.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.DescriptorProtos.FileOptions;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -17,6 +20,7 @@ import io.serviceregistry.proto.v1.Registration;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that released protobuf names, numbers and types do not change, because clients, other nodes and stored data depend on them. */
@@ -39,6 +43,28 @@ class ReleasedSchemaTest {
             file.getDependencies().forEach(dependency -> add(dependency, current));
         }
         ReleasedNames.assertKept("schema.txt", current);
+    }
+
+    /**
+     * The C#, PHP and Ruby options equal the defaults of their generators, and the Go package has the name that the released manual
+     * assigned. Any other option, such as an Objective-C or Swift prefix, could rename the code that users generate.
+     */
+    @Test
+    void thePublicFilesKeepTheNamesOfGeneratedCode() {
+        FileOptions expected = FileOptions.newBuilder()
+                .setCsharpNamespace("Registry.V1")
+                .setGoPackage("serviceregistry.io/proto/v1/registry")
+                .setJavaMultipleFiles(true)
+                .setJavaPackage("io.serviceregistry.proto.v1")
+                .setPhpNamespace("Registry\\V1")
+                .setRubyPackage("Registry::V1")
+                .build();
+        assertThat(FILES.stream()
+                        .flatMap(file -> Stream.concat(Stream.of(file), file.getDependencies().stream()))
+                        .filter(file -> file.getPackage().equals("registry.v1")))
+                .isNotEmpty()
+                .allSatisfy(
+                        file -> assertThat(file.getOptions()).as(file.getName()).isEqualTo(expected));
     }
 
     private static void add(FileDescriptor file, SortedSet<String> lines) {
