@@ -7,7 +7,6 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionService;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
@@ -68,7 +67,7 @@ public final class GrpcServer implements ProtocolServer {
                 .intercept(new CallerContext(listener.proxies()))
                 .intercept(requestMemory)
                 .addService(ServerInterceptors.intercept(health.getHealthService(), streams))
-                .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), streams))
+                .addService(ServerInterceptors.intercept(ErrorDetailsReflection.service(), streams))
                 .addService(ServerInterceptors.intercept(legacyReflection(), streams))
                 .build();
         this.streamingPaths = server.getServices().stream()

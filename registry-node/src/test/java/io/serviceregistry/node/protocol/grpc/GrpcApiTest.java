@@ -446,6 +446,33 @@ class GrpcApiTest {
 
     @Test
     void reflectionNamesTheServices() {
+        assertThat(reflect(ServerReflectionRequest.newBuilder().setListServices(""))
+                        .getListServicesResponse()
+                        .getServiceList())
+                .extracting(service -> service.getName())
+                .contains(
+                        "registry.v1.RegistrationService",
+                        "registry.v1.DiscoveryService",
+                        "registry.v1.AdminService",
+                        "grpc.health.v1.Health",
+                        "grpc.reflection.v1.ServerReflection",
+                        "grpc.reflection.v1alpha.ServerReflection")
+                .doesNotContain("registry.peer.v1.PeerService");
+    }
+
+    @Test
+    void reflectionDescribesTheErrorDetailsAndItself() {
+        for (String symbol :
+                List.of("google.rpc.ErrorInfo", "google.rpc.RetryInfo", "grpc.reflection.v1.ServerReflection")) {
+            assertThat(reflect(ServerReflectionRequest.newBuilder().setFileContainingSymbol(symbol))
+                            .getFileDescriptorResponse()
+                            .getFileDescriptorProtoList())
+                    .as(symbol)
+                    .isNotEmpty();
+        }
+    }
+
+    private ServerReflectionResponse reflect(ServerReflectionRequest.Builder request) {
         CompletableFuture<ServerReflectionResponse> answer = new CompletableFuture<>();
         StreamObserver<ServerReflectionRequest> reflection = ServerReflectionGrpc.newStub(fixture.channel)
                 .serverReflectionInfo(new StreamObserver<>() {
@@ -462,22 +489,9 @@ class GrpcApiTest {
                     @Override
                     public void onCompleted() {}
                 });
-        reflection.onNext(
-                ServerReflectionRequest.newBuilder().setListServices("").build());
-        assertThat(answer.orTimeout(10, TimeUnit.SECONDS)
-                        .join()
-                        .getListServicesResponse()
-                        .getServiceList())
-                .extracting(service -> service.getName())
-                .contains(
-                        "registry.v1.RegistrationService",
-                        "registry.v1.DiscoveryService",
-                        "registry.v1.AdminService",
-                        "grpc.health.v1.Health",
-                        "grpc.reflection.v1.ServerReflection",
-                        "grpc.reflection.v1alpha.ServerReflection")
-                .doesNotContain("registry.peer.v1.PeerService");
+        reflection.onNext(request.build());
         reflection.onCompleted();
+        return answer.orTimeout(10, TimeUnit.SECONDS).join();
     }
 
     @Test
