@@ -48,6 +48,12 @@ public final class FieldValidationException extends RuntimeException {
         return new FieldValidationException(name, value, displayValue, rule);
     }
 
+    /** Like {@link #withField}, for an error in a map. The schema's path tells whether a key is invalid; the copy tells it in its rule. */
+    public FieldValidationException withMapField(String name) {
+        return new FieldValidationException(
+                name, value, displayValue, field.endsWith(".key") ? "keys of " + rule : rule);
+    }
+
     /** Returns the path of the invalid field. */
     public String field() {
         return field;

@@ -35,7 +35,7 @@ public final class FieldValidator {
      * Validates that text can be encoded in UTF-8. JSON allows unpaired surrogates, which the receiving node would store unchanged, while
      * the other nodes would read a question mark from the log.
      */
-    static String wellFormed(String field, String value) {
+    public static String wellFormed(String field, String value) {
         if (!consistsOf(value, character -> character < Character.MIN_SURROGATE)
                 && !StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
             throw new FieldValidationException(field, value, "text without half a surrogate pair");

@@ -56,7 +56,8 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
 
     CompletableFuture<HttpResponse> service(ConsulRequest call) {
         if (!call.parameter("hash").isEmpty()) {
-            throw ConsulApiException.invalid("Blocking queries with ?hash are not supported by this registry");
+            throw ConsulApiException.invalid(
+                    "Blocking queries with ?hash are not supported by this registry: use /v1/health/service with ?index");
         }
         return respond(call, authorized -> {
             ObjectNode service = jsonBuilder.service(authorized.catalog(), requireService(call, authorized));

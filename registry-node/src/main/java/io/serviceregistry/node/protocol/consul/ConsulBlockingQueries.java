@@ -13,6 +13,7 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
@@ -225,7 +226,8 @@ final class ConsulBlockingQueries {
 
     private static long index(String text) {
         if (!text.matches("[0-9]{0,20}")) {
-            throw ConsulApiException.invalid("Invalid index");
+            throw ConsulApiException.invalid("Invalid index: " + MessageEscaper.quote(text)
+                    + " (expected: the X-Consul-Index of an earlier response)");
         }
         return new BigInteger('0' + text)
                 .min(BigInteger.valueOf(Long.MAX_VALUE))

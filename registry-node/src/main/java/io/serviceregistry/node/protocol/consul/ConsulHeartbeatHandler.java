@@ -39,7 +39,7 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
 
     CompletableFuture<Void> update(ConsulRequest call) {
         ConsulJsonObject body = call.body();
-        return heartbeat(call, ConsulCheckDefinition.status(body.text("Status")), body.text("Output"));
+        return heartbeat(call, ConsulCheckDefinition.status(body.text("Status")), body.output());
     }
 
     private CompletableFuture<Void> heartbeat(ConsulRequest call, CheckStatus status, String output) {
@@ -88,8 +88,8 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
                 .filter(each -> each.id().equals(call.name()))
                 .findAny();
         if (label.isPresent() && !label.get().type().equals(ConsulInstanceData.CheckLabel.TTL)) {
-            throw ConsulApiException.invalid(
-                    "CheckID " + MessageEscaper.quote(call.name()) + " does not have associated TTL");
+            throw ConsulApiException.invalid("CheckID " + MessageEscaper.quote(call.name())
+                    + " does not have associated TTL: only a check that was registered with a TTL can be updated");
         }
         HealthCheck check = label.flatMap(listing::findCheck).orElse(null);
         if (check == null) {

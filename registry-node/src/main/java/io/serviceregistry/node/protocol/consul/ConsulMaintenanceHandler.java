@@ -88,7 +88,7 @@ record ConsulMaintenanceHandler(
     /** Returns the requested maintenance reason, or an empty string if the request disables maintenance. */
     private static String reason(ConsulRequest call) {
         if (call.parameter("enable").isEmpty()) {
-            throw ConsulApiException.invalid("Missing value for enable");
+            throw ConsulApiException.invalid("Missing value for enable (expected: ?enable=true or ?enable=false)");
         }
         String given = ConsulCheckDefinition.truncate(call.parameter("reason"));
         if (!call.flag("enable")) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.consul;
 
+import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.validation.UnvalidatedInstance;
@@ -12,6 +13,7 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
+import io.serviceregistry.node.protocol.consul.model.ConsulFieldErrors;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
@@ -30,6 +32,8 @@ public record ConsulRegistrationHandler(
      * fewer than a whole fleet behind one address.
      */
     private static final int MAX_SCANNED_INSTANCES = 256;
+
+    private static final String CATALOG_NAME_FIELD = "Service.Service";
 
     private static final String REPLACED_WARNING =
             "Service ID %s of Consul node %s at %s was replaced by one at %s, registered from %s."
@@ -63,7 +67,9 @@ public record ConsulRegistrationHandler(
         String serviceId = body.text("ServiceID");
         if (name.isEmpty() || serviceId.isEmpty()) {
             throw ConsulApiException.invalid(
-                    name.isEmpty() ? "Missing check name" : "Missing ServiceID: node checks are not supported");
+                    name.isEmpty()
+                            ? "Missing check name: set Name"
+                            : "Missing ServiceID: node checks are not supported");
         }
         ConsulCheckDefinition check =
                 ConsulCheckDefinition.read(body, name, name, call.node().address(), true);
@@ -100,7 +106,7 @@ public record ConsulRegistrationHandler(
                 .toList();
         if (ids.size() != 1) {
             throw ConsulApiException.invalid(
-                    "One service or its checks must be given: nodes without a service are not supported");
+                    "One service or its checks must be given: set Service, or the same ServiceID in each check. Nodes without a service are not supported");
         }
         if (service.isEmpty()) {
             return retrier.write(
@@ -108,14 +114,14 @@ public record ConsulRegistrationHandler(
                     authorized -> addChecks(call, authorized, requireService(authorized, node, ids.get(0)), checks));
         }
         if (body.text("Address", service.text("Address")).isEmpty()) {
-            throw ConsulApiException.invalid("Must provide address");
+            throw ConsulApiException.invalid("Must provide address: set Address or Service.Address");
         }
         ConsulRegistration registration = ConsulRegistration.read(
                         new ConsulInstanceData.Node(
                                 node,
                                 ConsulRegistration.host("node", body.text("Address")),
                                 body.map("NodeMeta", ConsulJsonObject::text)),
-                        service.text("Service"),
+                        ConsulRegistration.requireName(CATALOG_NAME_FIELD, service.text("Service")),
                         service)
                 .with(checks);
         boolean skipNode = body.flag("SkipNodeUpdate");
@@ -258,10 +264,15 @@ public record ConsulRegistrationHandler(
                     .filter(other -> !other.id().equals(registration.service().id()))
                     .isPresent()) {
                 throw ConsulApiException.invalid("Invalid check: another service of this node has the CheckID "
-                        + MessageEscaper.quote(check.label().id()));
+                        + MessageEscaper.quote(check.label().id()) + ": choose another one");
             }
         }
-        return replace(registrations, call.caller(), catalog, registration.toDraft(catalog.namespace(), false));
+        try {
+            return replace(registrations, call.caller(), catalog, registration.toDraft(catalog.namespace(), false));
+        } catch (FieldValidationException e) {
+            throw ConsulFieldErrors.of(
+                    e, registration, call.route().startsWith("catalog/") ? CATALOG_NAME_FIELD : "Name");
+        }
     }
 
     /** Registers an instance on condition that it has not changed since the catalog was read. */
@@ -290,7 +301,7 @@ public record ConsulRegistrationHandler(
     private String node(ConsulJsonObject body) {
         ConsulRoutes.requireDatacenter(body.text("Datacenter"), config.datacenter());
         if (body.text("Node").isEmpty()) {
-            throw ConsulApiException.invalid("Must provide node");
+            throw ConsulApiException.invalid("Must provide node: set Node");
         }
         return body.text("Node");
     }

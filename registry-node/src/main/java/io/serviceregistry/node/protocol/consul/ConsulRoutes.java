@@ -146,7 +146,7 @@ record ConsulRoutes(List<ConsulOperation> operations, String datacenter) impleme
         requireDatacenter(call.parameter("dc"), datacenter);
         for (String parameter : List.of("ns", "partition", "peer")) {
             if (!call.parameters(parameter).stream().allMatch("default"::equals)) {
-                throw ConsulApiException.invalid('?' + parameter + " is not supported by this registry");
+                throw ConsulApiException.invalid('?' + parameter + " is not supported by this registry: omit it");
             }
         }
     }

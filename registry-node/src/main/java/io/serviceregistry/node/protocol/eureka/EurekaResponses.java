@@ -52,7 +52,13 @@ final class EurekaResponses {
         }
         return switch (invalidField.field().replaceFirst("^instance\\.", "")) {
             case "key.service" -> invalidField.withField("app");
-            case "key.instance_id" -> invalidField.withField("instanceId");
+            case "key.instance_id" ->
+                FieldValidationException.describing(
+                        "instanceId",
+                        invalidField.value().isEmpty() ? "empty" : "too long",
+                        "1..255 bytes, where a space or a non-ASCII byte counts as 3; the default is the hostName");
+            case "metadata.entries", "metadata.entries.key", "metadata.entries.value" ->
+                invalidField.withMapField("metadata");
             case "origin.document" ->
                 FieldValidationException.describing(
                         "metadata",

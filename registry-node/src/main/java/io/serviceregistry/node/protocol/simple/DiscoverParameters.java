@@ -21,9 +21,6 @@ import java.util.Map;
  * @param limit the maximum number of instances, applied after ordering
  */
 record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) {
-    /** The names of the parameters that filter instances, for error messages. */
-    static final String SELECTOR_PARAMETERS = "tag, meta.*";
-
     private static final String META = "meta.";
     private static final int MAX_LIMIT = 100_000;
     private static final Map<String, Level> LEVELS = Map.of("linearizable", Level.LINEARIZABLE, "local", Level.LOCAL);
@@ -38,6 +35,12 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
                 new ReadParameters(choice("consistency", parameters, Level.LINEARIZABLE, LEVELS), 0, 0));
         return new DiscoverParameters(
                 query, choice("order", parameters, InstanceOrder.BY_ID, InstanceOrder.BY_NAME), limit(parameters));
+    }
+
+    /** Returns the error for a generated selector that is invalid, which it can only be by exceeding the limits of a selector. */
+    static FieldValidationException tooManyFilters() {
+        return FieldValidationException.describing(
+                "tag, meta.*", "too many or too long", "at most 32 of these parameters, of about 1024 bytes in all");
     }
 
     private static <T> T choice(String name, QueryParams parameters, T defaultValue, Map<String, T> choices) {
@@ -71,7 +74,7 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
             if (name.equals("tag")) {
                 terms.add(requireWord("tag", value));
             } else if (name.startsWith(META)) {
-                terms.add("metadata." + requireWord(META + "*", name.substring(META.length())) + '=' + quoted(value));
+                terms.add("metadata." + requireWord(name, name.substring(META.length())) + '=' + quoted(value));
             }
         });
         return String.join(",", terms);

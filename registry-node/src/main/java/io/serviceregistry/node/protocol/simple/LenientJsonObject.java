@@ -90,6 +90,11 @@ record LenientJsonObject(ObjectNode json, String path) {
         return texts;
     }
 
+    /** Returns the paths of the elements that {@link #findStrings} or {@link #objects} return. They skip the indexes of null elements. */
+    List<String> elementPaths(String name) {
+        return List.copyOf(findList(name).orElse(Map.of()).keySet());
+    }
+
     /** Returns the non-null elements of an array field, keyed by their paths such as {@code tags[0]}. */
     private Optional<Map<String, JsonNode>> findList(String name) {
         if (!has(name)) {

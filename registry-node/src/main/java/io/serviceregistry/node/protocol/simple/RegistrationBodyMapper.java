@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Maps the body of a registration in the simple HTTP API to the input of the register operation. */
 final class RegistrationBodyMapper {
-    private static final String ROLES = "authorizedRoles";
+    static final String ROLES = "authorizedRoles";
     private static final long MAX_WEIGHT = 1_000_000;
 
     private RegistrationBodyMapper() {}

@@ -93,7 +93,7 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
         try {
             return discovery.discover(caller, params.query());
         } catch (FieldValidationException e) {
-            throw e.field().equals("selector") ? e.withField(DiscoverParameters.SELECTOR_PARAMETERS) : e;
+            throw e.field().equals("selector") ? DiscoverParameters.tooManyFilters() : e;
         }
     }
 

@@ -74,14 +74,15 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
             LenientJsonObject body, Function<InstanceReference, CompletableFuture<HttpResponse>> call) {
         BodyFormat format = BodyFormat.detect(body);
         return SimpleApiResponses.catching(
-                () -> call.apply(InstanceReference.read(format, body)), failure -> errorResponse(format, failure));
+                () -> call.apply(InstanceReference.read(format, body)),
+                failure -> errorResponse(format, body, failure));
     }
 
-    private static HttpResponse errorResponse(BodyFormat format, Throwable failure) {
+    private static HttpResponse errorResponse(BodyFormat format, LenientJsonObject body, Throwable failure) {
         if (!(ApiErrors.cause(failure) instanceof FieldValidationException invalid)) {
             return ProblemMapper.response(failure, CallKind.WRITE).toHttpResponse();
         }
-        FieldValidationException named = FieldNameMapper.of(format, invalid);
+        FieldValidationException named = FieldNameMapper.of(format, body, invalid);
         return format == BodyFormat.NAME_ADDRESS
                 ? SimpleApiResponses.text(HttpStatus.BAD_REQUEST, "Invalid request data: " + named.getMessage())
                 : ProblemMapper.response(named, CallKind.WRITE).toHttpResponse();

@@ -410,7 +410,7 @@ class ConsulWritesTest {
         CHECKS {'TTL':'10'}]}                                 | 400 Invalid TTL
         CHECKS {'TTL':'0s'}]}                                 | 400 Invalid check: TTL
         CHECKS {'HTTP':'http://h','Interval':'1s','Method':'FETCH'}]} | 400 Invalid check Method
-        CHECKS {'TTL':'1s','CheckID':'a\\u0001b'}]}            | 400 Invalid ID
+        CHECKS {'TTL':'1s','CheckID':'a\\u0001b'}]}            | 400 Invalid CheckID
         REGISTER {'Name':'a','ID':'a\\u0001b'}                 | 400 Invalid ID
         REGISTER {'Name':'a','Namespace':'other'}             | 400 The field 'Namespace'
         CHECKS {'HTTP':'http://h'}]}                          | 400 Invalid check: Interval

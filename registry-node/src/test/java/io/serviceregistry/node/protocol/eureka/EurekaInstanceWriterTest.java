@@ -332,6 +332,47 @@ class EurekaInstanceWriterTest {
     }
 
     @Test
+    void anErrorHasTheFullPathOfANestedField() {
+        Map.of(
+                        "'port': {'$': 'http'}",
+                        "port.$",
+                        "'securePort': {'$': 1, '@enabled': 'yes'}",
+                        "securePort.@enabled",
+                        "'leaseInfo': {'durationInSecs': '90s'}",
+                        "leaseInfo.durationInSecs",
+                        "'dataCenterInfo': {'name': 'Amazon', 'metadata': {'a': []}}",
+                        "dataCenterInfo.metadata.a",
+                        "'metadata': {'a': {}}",
+                        "metadata.a",
+                        "'metadata': {'a': 'HALF'}",
+                        "metadata.a",
+                        "'homePageUrl': 'HALF'",
+                        "homePageUrl",
+                        "'instanceId': '" + "ä".repeat(50) + "'",
+                        "instanceId")
+                .forEach((fields, name) -> {
+                    String body = EurekaTestClient.instance("ORDERS/a", fields).toString();
+                    assertError(client.send("POST", "/apps/ORDERS", body.replace("HALF", "\\ud800")), name + ": ");
+                });
+    }
+
+    @Test
+    void anErrorInTheMetadataOfAnotherProtocolsInstanceUsesEurekasNames() {
+        api.register(EurekaApiFixture.spec("orders/a"));
+        assertError(
+                client.send("PUT", "/apps/ORDERS/a/metadata?a%20b=c", ""),
+                "metadata: \"a b\" (expected: keys of 1..128");
+        assertError(client.send("PUT", "/apps/ORDERS/a/metadata?a=" + "b".repeat(8_200), ""), "metadata: \"bbb");
+    }
+
+    private static void assertError(Response response, String prefix) {
+        assertThat(response.status()).as(response.body()).isEqualTo(400);
+        assertThat(response.body())
+                .startsWith("{\"error\":\"" + prefix.replace("\"", "\\\""))
+                .contains("(expected: ");
+    }
+
+    @Test
     void rejectsInvalidRequestsAndNamesTheField() {
         for (String invalid : List.of(
                 "'hostName': null",

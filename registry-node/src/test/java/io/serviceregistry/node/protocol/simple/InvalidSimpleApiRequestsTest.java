@@ -9,6 +9,7 @@ import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -96,8 +97,11 @@ class InvalidSimpleApiRequestsTest {
                 "'metadata':'version'                                 | metadata",
                 "'metadata':['version']                               | metadata",
                 "'metadata':{'version':[2]}                           | metadata.version",
-                "'metadata':{'a b':'2'}                               | metadata.key",
-                "'metadata':{'name':'\\ud83d'}                        | metadata.value",
+                "'metadata':{'a b':'2'}                               | metadata",
+                "'metadata':{'name':'\\ud83d'}                        | metadata",
+                "'tags':[null,'a b']                                  | tags[1]",
+                "'endpoints':[null,{'type':'http','url':'h'}]         | endpoints[1].url",
+                "'authorizedRoles':['\\ud83d']                        | authorizedRoles",
                 "'endpoints':{'type':'http'}                          | endpoints",
                 "'endpoints':['http://h:1']                           | endpoints[0]",
                 "'endpoints':[{'url':'http://h:1'}]                   | endpoints[0].type",
@@ -256,13 +260,22 @@ class InvalidSimpleApiRequestsTest {
                 "/discover/a?tag=                    | tag",
                 "/discover/a?tag=b,c                 | tag",
                 "/discover/a?tag=b%20in%20(c)        | tag",
-                "/discover/a?meta.=1                 | meta.*",
-                "/discover/a?meta.x)=1               | meta.*",
+                "/discover/a?meta.=1                 | meta.",
+                "/discover/a?meta.x)=1               | meta.x)",
                 "/services/a/instances?order=first   | order",
                 "/services?format=xml                | format"
             })
     void errorNamesTheInvalidParameter(String path, String field) throws Exception {
         assertField(http.get(path), field);
+    }
+
+    @Test
+    void theLimitOfEndpointsCountsOnlyThoseInTheBody() throws Exception {
+        String endpoints = String.join(",", Collections.nCopies(16, "{'type':'','url':'x://h:1'}"));
+        HttpResponse<String> response = http.send(
+                "POST", "/register", ('{' + ADDRESS_SHAPE + ",'endpoints':[" + endpoints + "]}").replace('\'', '"'));
+        assertField(response, "endpoints");
+        assertThat(response.body()).contains("endpoints: 16 of them (expected: at most 15)");
     }
 
     @Test

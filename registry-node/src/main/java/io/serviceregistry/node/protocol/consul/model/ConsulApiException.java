@@ -4,34 +4,23 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
-import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 
 /** An error in Consul's format: an HTTP status and one line of plain text. */
 public final class ConsulApiException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-
-    /** Maps patterns of the registry's field paths to Consul's field names, for error messages. No path matches two patterns. */
-    private static final Map<String, String> FIELDS = Map.of(
-            "key\\.service", "Name",
-            "key\\.instance_id", "ID",
-            "endpoints\\[0]\\.uri", "Address",
-            "metadata.*", "Meta",
-            "checks|endpoints", "Checks",
-            "checks.*\\.path|endpoints\\[[1-9].*", "check target",
-            "checks.*\\.method", "check Method",
-            "checks.*\\.headers.*", "check Header",
-            "checks.*\\.successes", "check SuccessBeforePassing",
-            "checks.*\\.failures", "check FailuresBeforeCritical");
 
     private final int status;
 
@@ -58,18 +47,13 @@ public final class ConsulApiException extends RuntimeException {
         if (cause instanceof ConsulApiException apiError) {
             return apiError;
         }
-        if (cause instanceof FieldValidationException invalidField) {
-            String path = invalidField.field().replaceFirst("^instance\\.", "");
-            if (path.equals("origin.document") && invalidField.rule().endsWith(" bytes")) {
-                return invalid("Invalid service: Tags, Meta, TaggedAddresses and the names and Notes of checks exceed "
-                        + InstanceOrigin.MAX_DOCUMENT_BYTES + " bytes in all");
-            }
-            for (Map.Entry<String, String> field : FIELDS.entrySet()) {
-                if (path.matches(field.getKey())) {
-                    return invalid("Invalid "
-                            + invalidField.withField(field.getValue()).getMessage());
-                }
-            }
+        if (cause instanceof FieldValidationException field && field.field().endsWith("origin.document")) {
+            return invalid("Invalid service: Tags, Meta, TaggedAddresses and the names and Notes of checks exceed "
+                    + InstanceOrigin.MAX_DOCUMENT_BYTES + " bytes in all, with NodeMeta and any maintenance reason:"
+                    + " shorten them");
+        }
+        if (cause instanceof CommandRejectedException rejected && rejected.reason() == RejectionReason.PROBE_REFUSED) {
+            return invalid("Invalid check Header: a value is " + ProbeSpec.REDACTED + " (expected: the real value)");
         }
         if (cause instanceof RejectedExecutionException) {
             return new ConsulApiException(429, "Too many pending requests, or the node is stopping");

@@ -41,8 +41,12 @@ public record ConsulCheckDefinition(
     /** Parses a check that a Consul agent on the host {@code agent} would run. {@code id} and {@code name} are defaults. */
     public static ConsulCheckDefinition read(
             ConsulJsonObject check, String id, String name, String agent, boolean added) {
-        if (Stream.of("Script", "Args", "ScriptArgs", "DockerContainerID").anyMatch(check::has)) {
-            throw ConsulApiException.invalid("Scripts are disabled on this agent: the registry runs no commands");
+        for (String field : List.of("Script", "Args", "ScriptArgs", "DockerContainerID")) {
+            if (check.has(field)) {
+                throw ConsulApiException.invalid(
+                        "Scripts are disabled on this agent: the registry runs no commands. Replace " + field
+                                + " with TTL, HTTP, TCP or GRPC");
+            }
         }
         List<String> types = Stream.of(ConsulInstanceData.CheckLabel.TTL, "http", "tcp", "grpc")
                 .filter(check::has)
@@ -80,7 +84,9 @@ public record ConsulCheckDefinition(
                 "DisableRedirects",
                 "Token",
                 "ServiceID");
-        ConsulRegistration.requirePathSafe("ID", definition.label.id());
+        String idField =
+                Stream.of("CheckID", "ID").filter(check::has).findFirst().orElse("Name");
+        ConsulRegistration.requirePathSafe(idField, definition.label.id());
         return definition;
     }
 
@@ -94,7 +100,7 @@ public record ConsulCheckDefinition(
         return passive(
                 new ConsulInstanceData.CheckLabel(id, check.text("Name"), check.text("Notes"), "", true),
                 status(check.text("Status", "critical")),
-                check.text("Output"));
+                check.output());
     }
 
     public static ConsulCheckDefinition passive(

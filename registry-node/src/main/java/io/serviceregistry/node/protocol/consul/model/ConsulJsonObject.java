@@ -2,6 +2,8 @@ package io.serviceregistry.node.protocol.consul.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.protocol.http.json.IntegerParser;
 import java.util.ArrayList;
@@ -39,6 +41,11 @@ public final class ConsulJsonObject {
     public String text(String name, String whenEmpty) {
         String text = text(name);
         return text.isEmpty() ? whenEmpty : text;
+    }
+
+    /** Returns the {@code Output} field of a check. It may be malformed Unicode, because it is truncated before it is stored. */
+    public String output() {
+        return anyText("Output", value("Output"));
     }
 
     public boolean flag(String name) {
@@ -110,14 +117,27 @@ public final class ConsulJsonObject {
                 .forEach(read::add);
         fields.forEach((name, field) -> {
             if (!read.contains(name) && isNonEmpty(field.getValue())) {
-                throw ConsulApiException.invalid(
-                        "The field " + MessageEscaper.quote(field.getKey()) + " is not supported by this registry");
+                throw ConsulApiException.invalid("The field " + MessageEscaper.quote(field.getKey())
+                        + " is not supported by this registry: remove it, or check its spelling");
             }
         });
     }
 
     public static String text(String name, JsonNode value) {
+        return wellFormed(name, anyText(name, value));
+    }
+
+    private static String anyText(String name, JsonNode value) {
         return expect(name, value, JsonNode::isTextual, "a string").isTextual() ? value.textValue() : "";
+    }
+
+    /** Rejects text that cannot be stored as UTF-8. The error omits the text, which may be a secret header value. */
+    private static String wellFormed(String name, String text) {
+        try {
+            return FieldValidator.wellFormed(name, text);
+        } catch (FieldValidationException e) {
+            throw ConsulApiException.invalid("Invalid " + name + ": malformed Unicode (expected: " + e.rule() + ')');
+        }
     }
 
     public static <T> List<T> list(String name, JsonNode value, BiFunction<String, JsonNode, T> reader) {

@@ -54,8 +54,8 @@ public record ConsulProbeDefinition(String target, ProbeSpec probe) {
                 (scheme + check.text(type).strip()).replaceFirst("^(\\w+://):(?=[0-9]+([/?#]|$))", "$1localhost:"));
         String server = url.matches() ? url.group(1) + "://" + url.group(3) : "";
         if (!ParsedEndpoint.isValid(server) || (kind != ProbeSpec.Kind.HTTP && url.group(2) != null)) {
-            throw ConsulApiException.invalid(
-                    "Invalid check: " + kind + " must be " + (scheme.isEmpty() ? "a URL" : "host:port"));
+            throw ConsulApiException.invalid("Invalid check: " + kind + " must be "
+                    + (scheme.isEmpty() ? "a URL, such as http://10.0.0.7:8080/health" : "host:port"));
         }
         ParsedEndpoint uri = ParsedEndpoint.of(server);
         String host = LOCAL_HOST.matcher(uri.host()).matches()
@@ -100,7 +100,7 @@ public record ConsulProbeDefinition(String target, ProbeSpec probe) {
         int failures = Math.max(1, check.number("FailuresBeforeCritical", 1));
         if (check.has("FailuresBeforeWarning") && check.number("FailuresBeforeWarning", 0) != failures) {
             throw ConsulApiException.invalid(
-                    "Invalid check: a FailuresBeforeWarning other than FailuresBeforeCritical is not supported");
+                    "Invalid check: a FailuresBeforeWarning other than FailuresBeforeCritical is not supported: omit it");
         }
         long interval = Math.max(MIN_INTERVAL_MILLIS, Math.min(MAX_INTERVAL_MILLIS, check.millis("Interval")));
         long timeout = check.millis("Timeout");

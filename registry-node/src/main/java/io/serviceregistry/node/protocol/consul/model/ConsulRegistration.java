@@ -43,6 +43,7 @@ public record ConsulRegistration(
                     "Missing service name: send the service itself, not the wrapper of an agent config file");
         }
         ConsulRegistration withoutChecks = read(node, body.text("Name"), body);
+        requirePathSafe("ID", withoutChecks.service.id());
         List<ConsulJsonObject> given = checksOf(body);
         List<ConsulCheckDefinition> checks = new ArrayList<>();
         for (ConsulJsonObject check : given) {
@@ -51,19 +52,17 @@ public record ConsulRegistration(
                     check, id, "Service '" + withoutChecks.name + "' check", node.address(), false));
         }
         body.requireAllRead("Token");
-        requirePathSafe("ID", withoutChecks.service.id());
         return withoutChecks.with(checks);
     }
 
     /** Parses a Consul service definition without its checks. */
     public static ConsulRegistration read(ConsulInstanceData.Node node, String name, ConsulJsonObject body) {
-        if (name.isEmpty()) {
-            throw ConsulApiException.invalid("Missing service name");
-        }
-        requirePathSafe("Name", name);
-        if (Stream.of("Kind", "Connect", "Proxy").anyMatch(body::has)
-                || body.object("Connect").isPresent("SidecarService")) {
-            throw ConsulApiException.invalid("Connect is not supported by this registry");
+        requireName("Name", name);
+        for (String field : List.of("Kind", "Connect", "Proxy")) {
+            if (body.has(field)
+                    || (field.equals("Connect") && body.object(field).isPresent("SidecarService"))) {
+                throw ConsulApiException.invalid("Connect is not supported by this registry: remove " + field);
+            }
         }
         ConsulJsonObject weights = body.object("Weights");
         ConsulInstanceData.Service service = new ConsulInstanceData.Service(
@@ -100,6 +99,15 @@ public record ConsulRegistration(
                 listing.maintenance());
     }
 
+    /** Returns the service name in a field of a request, or throws if it is empty or could never be addressed in a URL path. */
+    public static String requireName(String field, String name) {
+        if (name.isEmpty()) {
+            throw ConsulApiException.invalid("Missing service name: set " + field);
+        }
+        requirePathSafe(field, name);
+        return name;
+    }
+
     /**
      * Rejects a name or id that could never be addressed in a URL path. Paths lose a trailing slash and surrounding whitespace, and cannot
      * contain control characters.
@@ -122,7 +130,7 @@ public record ConsulRegistration(
     }
 
     /**
-     * Validates a service's {@code HostPort} and returns the value to store. Consul clients get a port, scheme or path in it back unchanged;
+     * Validates a service's {@code Address} and returns the value to store. Consul clients get a port, scheme or path in it back unchanged;
      * other protocols get the parsed endpoint.
      */
     private static String serviceAddress(String given) {
@@ -196,7 +204,7 @@ public record ConsulRegistration(
                         .distinct()
                         .count()
                 < checks.size()) {
-            throw ConsulApiException.invalid("Invalid check: two checks have the same CheckID");
+            throw ConsulApiException.invalid("Invalid check: two checks have the same CheckID: make each one unique");
         }
         String primary = primaryUri(document.host());
         List<Endpoint> endpoints = new ArrayList<>(List.of(new Endpoint("", primary)));

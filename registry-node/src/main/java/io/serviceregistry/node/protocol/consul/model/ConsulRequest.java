@@ -64,7 +64,8 @@ public record ConsulRequest(
             case "" -> has(parameter);
             case "1", "t", "true" -> true;
             case "0", "f", "false" -> false;
-            default -> throw ConsulApiException.invalid("Invalid value for ?" + parameter);
+            default ->
+                throw ConsulApiException.invalid("Invalid value for ?" + parameter + " (expected: true or false)");
         };
     }
 

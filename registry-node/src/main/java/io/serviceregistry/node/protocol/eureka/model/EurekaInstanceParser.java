@@ -83,7 +83,7 @@ public final class EurekaInstanceParser {
      */
     private static String id(String id) {
         if (id.chars().anyMatch(Character::isISOControl)) {
-            throw new FieldValidationException("instanceId", id, "no control characters");
+            throw new FieldValidationException("instanceId", id, "no control characters; the default is the hostName");
         }
         return id;
     }
@@ -93,7 +93,7 @@ public final class EurekaInstanceParser {
      * {@code enabled}.
      */
     private static ObjectNode port(EurekaJsonObject instance, String name, int defaultNumber, boolean defaultEnabled) {
-        EurekaJsonObject port = new EurekaJsonObject(instance.json().path(name));
+        EurekaJsonObject port = new EurekaJsonObject(instance.json().path(name), name + '.');
         boolean hasNumber = !port.text("$", port.text("port")).isEmpty();
         if (!hasNumber && port.json().properties().stream().anyMatch(field -> !PORT_FIELDS.contains(field.getKey()))) {
             throw new FieldValidationException(name, port.json().toString(), "{\"$\": 8080, \"@enabled\": true}");

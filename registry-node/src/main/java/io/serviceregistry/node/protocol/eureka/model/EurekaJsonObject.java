@@ -2,18 +2,27 @@ package io.serviceregistry.node.protocol.eureka.model;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.protocol.http.json.IntegerParser;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Reads a JSON object of a Eureka request leniently: numbers may be strings, and null, blank and absent values are equivalent. */
-public record EurekaJsonObject(JsonNode json) {
+/**
+ * Reads a JSON object of a Eureka request leniently: numbers may be strings, and null, blank and absent values are equivalent.
+ *
+ * @param path the path of this object in error messages, with a trailing dot; empty for the root
+ */
+public record EurekaJsonObject(JsonNode json, String path) {
+    public EurekaJsonObject(JsonNode json) {
+        this(json, "");
+    }
+
     EurekaJsonObject object(String name) {
         JsonNode value = json.path(name);
         if (!value.isObject() && (value.isArray() || !text(name).isEmpty())) {
-            throw new FieldValidationException(name, value.toString(), "an object");
+            throw new FieldValidationException(path + name, value.toString(), "an object");
         }
-        return new EurekaJsonObject(value);
+        return new EurekaJsonObject(value, path + name + '.');
     }
 
     public String text(String name) {
@@ -26,18 +35,18 @@ public record EurekaJsonObject(JsonNode json) {
 
     public String required(String name) {
         if (text(name).isEmpty()) {
-            throw FieldValidationException.describing(name, "absent", "a non-blank string");
+            throw FieldValidationException.describing(path + name, "absent", "a non-blank string");
         }
         return text(name);
     }
 
     int number(String name, int defaultValue) {
-        return (int) parseInteger(name, text(name, Integer.toString(defaultValue)), Integer.SIZE);
+        return (int) parseInteger(path + name, text(name, Integer.toString(defaultValue)), Integer.SIZE);
     }
 
     /** Returns a timestamp field in milliseconds, or 0 if it is absent. */
     public long millis(String name) {
-        return millis(name, text(name));
+        return millis(path + name, text(name));
     }
 
     public static long millis(String name, String text) {
@@ -47,7 +56,7 @@ public record EurekaJsonObject(JsonNode json) {
     boolean flag(String name, boolean defaultValue) {
         String text = text(name, Boolean.toString(defaultValue));
         if (!text.equalsIgnoreCase("true") && !text.equalsIgnoreCase("false")) {
-            throw new FieldValidationException(name, text, "true or false");
+            throw new FieldValidationException(path + name, text, "true or false");
         }
         return Boolean.parseBoolean(text);
     }
@@ -62,9 +71,9 @@ public record EurekaJsonObject(JsonNode json) {
     private String verbatim(String name) {
         JsonNode value = json.path(name);
         if (value.isContainerNode()) {
-            throw new FieldValidationException(name, value.toString(), "a single value");
+            throw new FieldValidationException(path + name, value.toString(), "a single value");
         }
-        return value.isNull() ? "" : value.asText();
+        return value.isNull() ? "" : FieldValidator.wellFormed(path + name, value.asText());
     }
 
     private static long parseInteger(String name, String text, int bits) {

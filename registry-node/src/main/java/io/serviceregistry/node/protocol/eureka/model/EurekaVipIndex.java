@@ -43,7 +43,8 @@ public final class EurekaVipIndex {
                 .distinct()
                 .toList();
         if (aliases.size() > MAX_ALIASES) {
-            throw FieldValidationException.describing("vipAddress", aliases.size() + " VIPs", "at most " + MAX_ALIASES);
+            throw FieldValidationException.describing(
+                    "vipAddress, secureVipAddress", aliases.size() + " VIPs", "at most " + MAX_ALIASES);
         }
         return aliases;
     }

@@ -34,6 +34,9 @@ final class JsonSyntaxErrors {
         if (error.getOriginalMessage().startsWith("Duplicate field")) {
             return at(text, offset) + "duplicate field name";
         }
+        if (error.getOriginalMessage().contains("surrogate")) {
+            return at(text, offset) + "half a surrogate pair in a field name";
+        }
         int start = error.getOriginalMessage().contains(" token '") ? startOfWord(text, offset) : offset;
         return at(text, start) + describeToken(text, start);
     }
