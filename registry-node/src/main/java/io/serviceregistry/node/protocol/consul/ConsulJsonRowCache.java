@@ -16,10 +16,10 @@ import java.util.Map;
  * instance. Thread-safe.
  */
 final class ConsulJsonRowCache {
-    /** Each of the cache's two generations may use the heap size divided by this: about 12,000 instances with a 512 MiB heap. */
-    private static final int HEAP_DIVISOR = 32;
+    /** The cache may use the heap size divided by this: about 24,000 instances with a 512 MiB heap. */
+    private static final int HEAP_DIVISOR = 16;
 
-    private static final long MAX_GENERATION_BYTES = 128 << 20;
+    private static final long MAX_BYTES = 256 << 20;
 
     /** Approximate object overhead in bytes of a row, tag or metadata entry, excluding its text. */
     private static final int OBJECT_BYTES = 64;
@@ -67,7 +67,7 @@ final class ConsulJsonRowCache {
 
     private final ConsulJsonBuilder jsonBuilder;
     private final InstanceEncodingCache<Key, EncodedInstance> cache = new InstanceEncodingCache<>(
-            Math.min(MAX_GENERATION_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR), EncodedInstance::bytes);
+            Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR), EncodedInstance::bytes);
 
     ConsulJsonRowCache(ConsulJsonBuilder jsonBuilder) {
         this.jsonBuilder = jsonBuilder;

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.SrvTarget;
@@ -35,14 +36,12 @@ final class ConsulNodeRecords {
     static final Duration REBUILD_DELAY = Duration.ofMillis(250);
 
     private record Index(
-            long revision,
-            Map<String, List<InstanceKey>> byNode,
-            PerRevisionCache<String, Optional<DnsRecordSet>> found) {}
+            long revision, Map<String, List<InstanceKey>> byNode, BoundedCache<String, Optional<DnsRecordSet>> found) {}
 
     private final String namespace;
     private final ScheduledExecutorService thread;
     private final Executor background;
-    private Index index = new Index(-1, Map.of(), new PerRevisionCache<>());
+    private Index index = new Index(-1, Map.of(), new BoundedCache<>(100_000, (node, records) -> 1));
     private CompletableFuture<Void> rebuild = CompletableFuture.completedFuture(null);
     private @Nullable ReadView newest;
 
@@ -55,7 +54,11 @@ final class ConsulNodeRecords {
     /** Returns the records of a node. An empty result is conclusive only after {@link #catchUp} has completed for this view. */
     Optional<DnsRecordSet> find(ReadView from, String node) {
         return index.byNode().containsKey(node)
-                ? index.found().get(from, node, any -> findHost(from, node).map(DnsRecordSet::of))
+                ? index.found()
+                        .getVersion(
+                                node,
+                                from.state().revision(),
+                                () -> findHost(from, node).map(DnsRecordSet::of))
                 : Optional.empty();
     }
 
@@ -129,6 +132,6 @@ final class ConsulNodeRecords {
                         .add(key);
             }
         }
-        return new Index(from.state().revision(), byNode, new PerRevisionCache<>());
+        return new Index(from.state().revision(), byNode, new BoundedCache<>(100_000, (node, records) -> 1));
     }
 }

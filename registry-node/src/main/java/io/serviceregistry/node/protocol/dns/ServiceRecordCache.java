@@ -4,12 +4,10 @@ import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
 import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -17,13 +15,16 @@ import java.util.Optional;
  * than of the service. Confined to the DNS thread.
  */
 final class ServiceRecordCache {
-    /** Maximum number of cached instances and tags, twice the default registry size. The least recently used service is evicted. */
+    /** Maximum number of cached instances and tags, twice the default registry size.  */
     private static final int MAX_CACHE_WEIGHT = 200_000;
 
     private final DnsConfig config;
-    private final Map<ServiceKey, ServiceRecordSet> cache = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** The weight of a service is capped, so that even the largest one is cached. */
+    private final BoundedCache<ServiceKey, ServiceRecordSet> cache =
+            new BoundedCache<>(MAX_CACHE_WEIGHT, (key, service) -> Math.min(service.size(), MAX_CACHE_WEIGHT));
+
     private final TagConflictResolver tagNames = new TagConflictResolver();
-    private long cacheWeight;
 
     ServiceRecordCache(DnsConfig config) {
         this.config = config;
@@ -70,21 +71,12 @@ final class ServiceRecordCache {
     }
 
     private ServiceRecordSet listed(CatalogView view, ServiceKey key) {
-        ServiceRecordSet service = cache.computeIfAbsent(key, first -> new ServiceRecordSet(config));
-        cacheWeight -= service.size();
+        ServiceRecordSet service = cache.find(key).orElseGet(() -> new ServiceRecordSet(config));
+        int size = service.size();
         service.update(view.service(key).orElseThrow());
-        cacheWeight += service.size();
-        if (cacheWeight > MAX_CACHE_WEIGHT) {
-            evict();
+        if (service.size() != size) {
+            cache.put(key, service);
         }
         return service;
-    }
-
-    private void evict() {
-        Iterator<ServiceRecordSet> oldest = cache.values().iterator();
-        while (cacheWeight > MAX_CACHE_WEIGHT && cache.size() > 1) {
-            cacheWeight -= oldest.next().size();
-            oldest.remove();
-        }
     }
 }

@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.protocol.common.BoundedCache;
 import java.util.function.Predicate;
 
 /**
@@ -21,12 +22,15 @@ final class TagConflictResolver {
         }
     }
 
-    private final PerRevisionCache<Conflict, Boolean> decided = new PerRevisionCache<>();
+    private static final int MAX_CACHED = 10_000;
+
+    private final BoundedCache<Conflict, Boolean> decided = new BoundedCache<>(MAX_CACHED, (key, value) -> 1);
 
     /** Returns true if the service with the dotted name takes precedence over the tag of the other service. */
     boolean mayShadow(ReadView from, ServiceKey dotted, ServiceKey tagged) {
+        Conflict conflict = new Conflict(dotted, tagged);
         return from.permissions().unenforced()
-                || decided.get(from, new Conflict(dotted, tagged), conflict -> decide(from, conflict));
+                || decided.getVersion(conflict, from.state().revision(), () -> decide(from, conflict));
     }
 
     private static boolean decide(ReadView from, Conflict conflict) {

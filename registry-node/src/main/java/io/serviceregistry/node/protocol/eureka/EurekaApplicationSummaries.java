@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
-import io.serviceregistry.node.protocol.eureka.model.LruCache;
 import java.util.List;
 
 /**
@@ -31,36 +31,30 @@ final class EurekaApplicationSummaries {
             long sinceMillis,
             List<ModifiedInstance> recent) {}
 
-    private final LruCache<String, Summary> cache;
+    private final BoundedCache<String, Summary> cache;
 
     EurekaApplicationSummaries(long maxBytes) {
-        this.cache = new LruCache<>(maxBytes);
+        this.cache = new BoundedCache<>(
+                maxBytes,
+                (app, summary) ->
+                        SUMMARY_BYTES + (long) MODIFIED_BYTES * summary.recent().size());
     }
 
     /** Returns a summary that includes at least the instances changed since the given registry time. */
     Summary of(EurekaApplication app, long sinceMillis) {
-        List<EurekaApplication.ServiceVersion> versions = app.versions();
-        if (!app.isCacheable()) {
-            return summarize(app, versions, sinceMillis);
-        }
-        Summary summary = cache.find(app.name()).orElse(null);
-        if (summary == null
-                || summary.sinceMillis() > sinceMillis
-                || !summary.versions().equals(versions)) {
-            summary = summarize(app, versions, sinceMillis);
-            cache.put(
-                    app.name(),
-                    summary,
-                    SUMMARY_BYTES + (long) MODIFIED_BYTES * summary.recent().size());
-        }
-        return summary;
+        return app.isCacheable()
+                ? cache.get(
+                        app.name(),
+                        cached -> cached.sinceMillis() <= sinceMillis
+                                && cached.versions().equals(app.versions()),
+                        () -> summarize(app, sinceMillis))
+                : summarize(app, sinceMillis);
     }
 
-    private static Summary summarize(
-            EurekaApplication app, List<EurekaApplication.ServiceVersion> versions, long sinceMillis) {
+    private static Summary summarize(EurekaApplication app, long sinceMillis) {
         List<EurekaListEntry> instances = app.instances();
         return new Summary(
-                versions,
+                app.versions(),
                 instances.size(),
                 EurekaStatusCounts.of(instances),
                 instances.isEmpty()

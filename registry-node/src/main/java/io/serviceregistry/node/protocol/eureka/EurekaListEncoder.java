@@ -1,11 +1,12 @@
 package io.serviceregistry.node.protocol.eureka;
 
+import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
-import io.serviceregistry.node.protocol.eureka.model.LruCache;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Encodes Eureka's instance lists in compressed chunks, and caches the chunks. Chunk boundaries are content-defined: they depend on the
@@ -35,12 +36,20 @@ final class EurekaListEncoder {
 
     private record Section(List<EurekaApplication.ServiceVersion> versions, List<DeflatedChunk> chunks) {}
 
-    private final LruCache<ChunkKey, DeflatedChunk> chunks;
-    private final LruCache<SectionKey, Section> sections;
+    private final BoundedCache<ChunkKey, DeflatedChunk> chunks;
+    private final BoundedCache<SectionKey, Section> sections;
 
     EurekaListEncoder(long maxBytes) {
-        this.chunks = new LruCache<>(maxBytes / 2);
-        this.sections = new LruCache<>(maxBytes / 2);
+        this.chunks = new BoundedCache<>(
+                maxBytes / 2,
+                (key, chunk) ->
+                        chunk.bytes() + (long) VERSION_BYTES * key.instances().size());
+        this.sections = new BoundedCache<>(
+                maxBytes / 2,
+                (key, section) -> section.chunks().stream()
+                                .mapToLong(DeflatedChunk::bytes)
+                                .sum()
+                        + (long) VERSION_BYTES * section.versions().size());
     }
 
     /** Returns the compressed chunks of a response, or an empty list if the requested application or instance does not exist. */
@@ -114,19 +123,15 @@ final class EurekaListEncoder {
             versions.addAll(app.versions());
             cacheable &= app.isCacheable();
         }
-        Section cached = cacheable ? sections.find(key).orElse(null) : null;
-        if (cached != null && cached.versions().equals(versions)) {
-            return cached.chunks();
-        }
-        List<DeflatedChunk> parts = chunks(
-                previousApp,
-                applications.stream().flatMap(app -> app.instances().stream()).toList(),
-                format);
-        if (cacheable) {
-            long bytes = parts.stream().mapToLong(DeflatedChunk::bytes).sum() + (long) VERSION_BYTES * versions.size();
-            sections.put(key, new Section(versions, parts), bytes);
-        }
-        return parts;
+        Supplier<Section> encode = () -> new Section(
+                versions,
+                chunks(
+                        previousApp,
+                        applications.stream()
+                                .flatMap(app -> app.instances().stream())
+                                .toList(),
+                        format));
+        return (cacheable ? sections.getVersion(key, versions, encode) : encode.get()).chunks();
     }
 
     /** Encodes instances as chunks. {@code afterApp} is the application that precedes them in the response, or empty. */
@@ -156,16 +161,14 @@ final class EurekaListEncoder {
                 format,
                 previousApp,
                 instances.stream().map(EurekaListEntry::version).toList());
-        return chunks.find(chunk).orElseGet(() -> {
+        return chunks.get(chunk, any -> true, () -> {
             StringBuilder text = new StringBuilder();
             String previous = previousApp;
             for (EurekaListEntry listed : instances) {
                 text.append(format.separator(previous, listed.name().app())).append(format.instance(listed));
                 previous = listed.name().app();
             }
-            DeflatedChunk encoded = new DeflatedChunk(text.toString());
-            chunks.put(chunk, encoded, encoded.bytes() + (long) VERSION_BYTES * instances.size());
-            return encoded;
+            return new DeflatedChunk(text.toString());
         });
     }
 }

@@ -3,9 +3,9 @@ package io.serviceregistry.node.protocol.eureka;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.protocol.common.BoundedCache;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
-import io.serviceregistry.node.protocol.eureka.model.LruCache;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,7 +23,7 @@ final class EurekaPeerTracker {
 
     private record PeerEvent(boolean cancelled, long dirtyMillis, long atNanos) {}
 
-    private final LruCache<InstanceKey, PeerEvent> events = new LruCache<>(MAX_INSTANCES);
+    private final BoundedCache<InstanceKey, PeerEvent> events = new BoundedCache<>(MAX_INSTANCES, (key, event) -> 1);
     private final EurekaContext context;
     private final Consumer<EurekaListEntry> forwardToPeers;
 
@@ -41,7 +41,7 @@ final class EurekaPeerTracker {
     /** Records that a Eureka server's heartbeat got 404, which requests a registration. */
     void onRegistrationRequested(InstanceKey key, long dirtyMillis) {
         if (!isCancelled(key, dirtyMillis)) {
-            events.put(key, new PeerEvent(false, dirtyMillis, context.clock().monotonicNanos()), 1);
+            events.put(key, new PeerEvent(false, dirtyMillis, context.clock().monotonicNanos()));
         }
     }
 
@@ -49,7 +49,7 @@ final class EurekaPeerTracker {
     void onCancelled(InstanceKey key, long dirtyMillis) {
         long latest =
                 Math.max(dirtyMillis, find(key).map(PeerEvent::dirtyMillis).orElse(0L));
-        events.put(key, new PeerEvent(true, latest, context.clock().monotonicNanos()), 1);
+        events.put(key, new PeerEvent(true, latest, context.clock().monotonicNanos()));
     }
 
     boolean isCancelled(InstanceKey key, long dirtyMillis) {

@@ -4,6 +4,7 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.common.BoundedCache;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,12 +20,14 @@ public final class EurekaVipIndex {
 
     private static final Pattern PORT = Pattern.compile("(?<=.):\\d+$");
 
-    private record ServiceVips(long revision, Set<String> vips) {}
-
-    private final LruCache<ServiceKey, ServiceVips> cache;
+    private final BoundedCache<ServiceKey, Set<String>> cache;
 
     public EurekaVipIndex(long maxBytes) {
-        this.cache = new LruCache<>(maxBytes);
+        this.cache = new BoundedCache<>(
+                maxBytes,
+                (service, vips) -> vips.stream()
+                        .mapToLong(vip -> VIP_OVERHEAD_BYTES + 2L * vip.length())
+                        .sum());
     }
 
     /** Returns the VIPs in a comma-separated field of an instance. */
@@ -37,7 +40,7 @@ public final class EurekaVipIndex {
      * {@code payments}.
      */
     public static List<String> aliasesOf(EurekaInstance instance) {
-        List<String> aliases = Stream.concat(parse(instance, "vipAddress"), parse(instance, "secureVipAddress"))
+        List<String> aliases = allOf(instance)
                 .filter(vip -> !vip.isEmpty())
                 .map(vip -> PORT.matcher(vip).replaceFirst(""))
                 .distinct()
@@ -51,25 +54,19 @@ public final class EurekaVipIndex {
 
     /** Returns the VIPs of a service, including its own name. {@code revision} is the revision of the service's last change in the view. */
     public Set<String> of(ServiceKey service, long revision, CatalogView view) {
-        return cache.find(service)
-                .filter(cached -> cached.revision() == revision)
-                .map(ServiceVips::vips)
-                .orElseGet(() -> {
-                    Set<String> vips = new HashSet<>(Set.of(service.service()));
-                    view.instancesOf(service).stream()
-                            .map(InstanceView::instance)
-                            .filter(EurekaMapper::isEurekaRegistered)
-                            .map(EurekaMapper::instance)
-                            .flatMap(instance ->
-                                    Stream.concat(parse(instance, "vipAddress"), parse(instance, "secureVipAddress")))
-                            .forEach(vips::add);
-                    cache.put(
-                            service,
-                            new ServiceVips(revision, vips),
-                            vips.stream()
-                                    .mapToLong(vip -> VIP_OVERHEAD_BYTES + 2L * vip.length())
-                                    .sum());
-                    return vips;
-                });
+        return cache.getVersion(service, revision, () -> {
+            Set<String> vips = new HashSet<>(Set.of(service.service()));
+            view.instancesOf(service).stream()
+                    .map(InstanceView::instance)
+                    .filter(EurekaMapper::isEurekaRegistered)
+                    .map(EurekaMapper::instance)
+                    .flatMap(EurekaVipIndex::allOf)
+                    .forEach(vips::add);
+            return vips;
+        });
+    }
+
+    private static Stream<String> allOf(EurekaInstance instance) {
+        return Stream.concat(parse(instance, "vipAddress"), parse(instance, "secureVipAddress"));
     }
 }

@@ -5,7 +5,7 @@ import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.core.view.ServiceView;
-import io.serviceregistry.node.protocol.common.TwoGenerationCache;
+import io.serviceregistry.node.protocol.common.BoundedCache;
 import java.util.List;
 
 /**
@@ -13,13 +13,11 @@ import java.util.List;
  *
  * <p>Entries are keyed by service and selection criteria. An entry is valid only if its service consists of the same objects as the service
  * in the reader's view ({@link ServiceView#isIdenticalTo}). A change to an instance, a status override or self-preservation creates new
- * objects, but a renewal does not. At worst, two readers with views of different ages replace each other's entries.
- *
- * <p>The size is bounded by {@link TwoGenerationCache}. A result that is larger than a whole generation is not cached.
+ * objects, but a renewal does not.
  */
 final class LookupResultCache {
-    /** Maximum size of each cache generation, enough for about 10,000 typical instances. */
-    static final long MAX_GENERATION_BYTES = 16 << 20;
+    /** Maximum size of the cache, enough for about 20,000 typical instances. */
+    static final long MAX_BYTES = 32 << 20;
 
     /**
      * Approximate heap overhead of a cached instance besides its encoding. It is highest if the instance has been removed from the state.
@@ -37,44 +35,32 @@ final class LookupResultCache {
     private record CacheEntry(ServiceView service, EncodedLookupResult selection, long bytes) {}
 
     private final ProtobufInstanceCache instances;
-    private final long maxGenerationBytes;
-    private final TwoGenerationCache<Key, CacheEntry> cache;
+
+    private final BoundedCache<Key, CacheEntry> cache;
 
     LookupResultCache(ProtobufInstanceCache instances) {
-        this(instances, MAX_GENERATION_BYTES);
+        this(instances, MAX_BYTES);
     }
 
-    LookupResultCache(ProtobufInstanceCache instances, long maxGenerationBytes) {
+    LookupResultCache(ProtobufInstanceCache instances, long maxBytes) {
         this.instances = instances;
-        this.maxGenerationBytes = maxGenerationBytes;
-        this.cache = new TwoGenerationCache<>(maxGenerationBytes);
+        this.cache = new BoundedCache<>(maxBytes, (key, entry) -> entry.bytes());
     }
 
     /** Returns the encoded instances of a service that match the selection criteria in the given view. */
     EncodedLookupResult of(CatalogView view, ServiceKey service, InstanceCriteria choice) {
         return view.service(service)
-                .map(found -> of(found, new Key(service, choice)))
+                .map(found -> cache.get(
+                                new Key(service, choice),
+                                entry -> entry.service().isIdenticalTo(found),
+                                () -> createEntry(found, choice))
+                        .selection())
                 .orElseGet(() -> new EncodedLookupResult(SelectedInstances.of(view, service, choice), List.of()));
     }
 
     /** Returns the number of cached lookup results. */
     int size() {
         return cache.size();
-    }
-
-    private EncodedLookupResult of(ServiceView service, Key key) {
-        CacheEntry newerEntry = cache.newer(key);
-        if (newerEntry != null && newerEntry.service().isIdenticalTo(service)) {
-            return newerEntry.selection();
-        }
-        CacheEntry olderEntry = cache.older(key);
-        CacheEntry current = olderEntry != null && olderEntry.service().isIdenticalTo(service)
-                ? olderEntry
-                : createEntry(service, key.choice());
-        if (current.bytes() <= maxGenerationBytes) {
-            cache.put(key, current, current.bytes());
-        }
-        return current.selection();
     }
 
     private CacheEntry createEntry(ServiceView service, InstanceCriteria choice) {

@@ -12,17 +12,17 @@ import io.serviceregistry.node.protocol.common.InstanceEncodingCache;
  * encoded separately and appended to the cached bytes.
  */
 final class ProtobufInstanceCache {
-    /** Maximum size of each cache generation, enough for about 10,000 typical instances. */
-    static final long MAX_GENERATION_BYTES = 8 << 20;
+    /** Maximum size of the cache, enough for about 20,000 typical instances. */
+    static final long MAX_BYTES = 16 << 20;
 
     private final InstanceEncodingCache<InstanceKey, ByteString> cache;
 
     ProtobufInstanceCache() {
-        this(MAX_GENERATION_BYTES);
+        this(MAX_BYTES);
     }
 
-    ProtobufInstanceCache(long maxGenerationBytes) {
-        cache = new InstanceEncodingCache<>(maxGenerationBytes, ByteString::size);
+    ProtobufInstanceCache(long maxBytes) {
+        cache = new InstanceEncodingCache<>(maxBytes, ByteString::size);
     }
 
     /** Returns the number of cached encodings. */

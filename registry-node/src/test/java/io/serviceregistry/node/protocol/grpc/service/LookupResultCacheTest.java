@@ -45,7 +45,7 @@ class LookupResultCacheTest {
     void cachedResultsEqualUncachedResults() {
         SeededProperty.check(LookupResultCacheTest.class, 8, seed -> {
             SplittableRandom random = new SplittableRandom(seed);
-            // Sometimes use a cache so small that its generations rotate constantly.
+            // Sometimes use a cache so small that it evicts constantly.
             LookupResultCache cache =
                     new LookupResultCache(new ProtobufInstanceCache(), random.nextInt(3) == 0 ? 5_000 : 1 << 20);
             StateMachineDriver registry = new StateMachineDriver();
@@ -144,8 +144,8 @@ class LookupResultCacheTest {
             registry.register("s-" + i + "/i");
             small.of(view(registry).view(), Fixtures.service("s-" + i), CHOICES.get(0));
         }
-        // Each of the two generations holds at most eight such services in 10,000 bytes.
-        assertThat(small.size()).isBetween(1, 20);
+        // Each such service takes more than 1,000 bytes.
+        assertThat(small.size()).isBetween(1, 10);
 
         registry.registerMany("large", 20, Fixtures.TTL_MILLIS, 60_000);
         int before = small.size();

@@ -50,8 +50,8 @@ class ProtobufInstanceCacheTest {
             registry.register("a/i-" + i);
             compare(small, view(registry));
         }
-        // Each of the two generations holds at most three instances in 1,000 bytes.
-        assertThat(small.size()).isBetween(1, 8);
+        // Each instance takes more than 200 bytes.
+        assertThat(small.size()).isBetween(1, 4);
     }
 
     @Test
