@@ -11,6 +11,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -26,6 +27,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -55,16 +57,17 @@ class ArchitectureTest {
         auth:        core config fault net
         backup:      core codec config
         replication: core config
-        lease:       core replication
+        feed:        core
+        lease:       core feed replication
         consistency: core replication
-        watch:       core
-        replica:     core replication lease consistency watch
+        watch:       core feed
+        replica:     core feed replication lease consistency watch
         raft:        core codec config fault net replication storage
-        api:         core auth config consistency net replica replication watch
-        health:      core api config consistency net replica replication
+        api:         core feed auth config consistency net replica replication watch
+        health:      core feed api config consistency net replica replication
         membership:  core api config replication
-        protocol:    core api auth codec config metrics net replication sync watch
-        sync:        core api auth config protocol
+        protocol:    core feed api auth codec config metrics net replication sync watch
+        sync:        core feed api auth config protocol
         peer:        core api codec config health membership net protocol.common replication
         datadir:     core codec config fault membership net peer raft replication storage
         """;
@@ -135,6 +138,15 @@ class ArchitectureTest {
                 .resideInAnyPackage(packages(String.join(" ", known.build().toList())))
                 .check(node);
     }
+
+    @ArchTest
+    static final ArchRule protocolsAreIndependent = slices().matching(NODE + "protocol.(*)..")
+            .should()
+            .notDependOnEachOther()
+            .ignoreDependency(
+                    resideInAnyPackage(packages("protocol")),
+                    resideInAnyPackage(packages("protocol.common protocol.http")))
+            .because("a protocol must be possible to disable, change and remove without affecting the others");
 
     @ArchTest
     static void packagesAreFreeOfCycles(JavaClasses node) {
@@ -316,8 +328,8 @@ class ArchitectureTest {
             .resideInAnyPackage(NODE + "core..state..", NODE + "core.kernel..")
             .orShould()
             .dependOnClassesThat()
-            .haveSimpleName("WatchHub")
-            .because("a protocol adapter translates, and decides nothing");
+            .haveNameMatching(".*\\.(WatchHub|ChangeFeed|ChangeLog|LocalCatalogSource)")
+            .because("a protocol adapter translates and decides nothing, and reads the catalog through CatalogSource");
 
     @ArchTest
     static final ArchRule aNodeStartsNoProcesses = noClasses()
@@ -348,8 +360,16 @@ class ArchitectureTest {
         return method.getRawParameterTypes().stream().anyMatch(type -> type.isEquivalentTo(ApiCaller.class));
     }
 
-    /** Follows the caller through every method that it is passed to. */
+    /** Follows the caller through every method that it is passed to, and through every implementation of an abstract method. */
     private static boolean reachesAdmissionControl(JavaMethod method) {
+        if (method.getModifiers().contains(JavaModifier.ABSTRACT)) {
+            List<JavaMethod> implementations = method.getOwner().getAllSubclasses().stream()
+                    .flatMap(type -> type.getMethods().stream())
+                    .filter(other -> other.getName().equals(method.getName()) && hasCaller(other))
+                    .toList();
+            return !implementations.isEmpty()
+                    && implementations.stream().allMatch(ArchitectureTest::reachesAdmissionControl);
+        }
         return method.getOwner().isEquivalentTo(AdmissionControl.class)
                 || method.getMethodCallsFromSelf().stream()
                         .flatMap(call -> call.getTarget().resolveMember().stream())

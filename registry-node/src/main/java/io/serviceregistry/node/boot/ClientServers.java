@@ -104,7 +104,7 @@ record ClientServers(
                 responses,
                 config.dns(),
                 config.self().http().orElse(config.self().grpc()).host(),
-                operations.discovery(),
+                operations.discovery().catalog(),
                 calls,
                 clock,
                 new Random(new SecureRandom().nextLong()),

@@ -12,6 +12,7 @@ import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.LocalCatalogSource;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -199,7 +200,7 @@ public final class Node {
                 hooks::probeAddressRule,
                 clock,
                 threads.checks());
-        state.addListener(checks);
+        state.feed().subscribe(checks, threads.checks());
         this.self = new NodeStatusProvider(
                 NodeVersion.CURRENT,
                 hooks.supportedLevel(),
@@ -309,7 +310,13 @@ public final class Node {
                 admission);
         return new ApiOperations(
                 new RegistrationOperations(submissions, replica.renewals()::renew, admission),
-                new DiscoveryOperations(roster.id(), reads, admission),
+                new DiscoveryOperations(
+                        roster.id(),
+                        new LocalCatalogSource(
+                                reads,
+                                admission,
+                                replica.state().feed(),
+                                replica.state().watches())),
                 new WatchOperations(
                         roster.id(), reads, admission, replica.state().watches()),
                 new AdminOperations(

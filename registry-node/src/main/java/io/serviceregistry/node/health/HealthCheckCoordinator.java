@@ -7,9 +7,11 @@ import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.cluster.LocalNodeConfig;
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.change.ChangeSet;
-import io.serviceregistry.node.replica.CatalogListener;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
@@ -20,8 +22,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods are thread-safe and delegate to the health check thread. The probe engine is created on first use, and other nodes are
  * polled only while some instance has a probe.
  */
-public final class HealthCheckCoordinator implements CatalogListener {
+public final class HealthCheckCoordinator implements ChangeSubscriber {
     private static final Logger LOG = LoggerFactory.getLogger(HealthCheckCoordinator.class);
 
     /** Maximum staleness at which a node still runs health checks. Longer than a leader election, so that an election moves no checks. */
@@ -49,7 +51,7 @@ public final class HealthCheckCoordinator implements CatalogListener {
     private final CheckResultReporter reports;
     private final LazyCheckEngine probes;
     private final Map<HealthCheckDefinition, ActiveCheck> active = new HashMap<>();
-    private final AtomicBoolean refreshScheduled = new AtomicBoolean();
+
     private Set<String> addresses = Set.of();
     private volatile boolean anyProbes;
     private volatile boolean closed;
@@ -57,7 +59,7 @@ public final class HealthCheckCoordinator implements CatalogListener {
     private record ActiveCheck(PeriodicHealthCheck probing, CheckStatusReconciler reporting) {}
 
     /**
-     * Creates the coordinator, which is idle until it is subscribed to the replica's changes.
+     * Creates the coordinator, which is idle until it is subscribed to the change feed with the same executor.
      *
      * @param ruleDecorator maps the configured address rule to the one that is enforced
      * @param executor a single thread that discards tasks after shutdown
@@ -82,16 +84,23 @@ public final class HealthCheckCoordinator implements CatalogListener {
     }
 
     @Override
-    public void onChanges(List<ChangeSet> changes) {
-        if (index.markDirty(changes)) {
-            wake();
-        }
+    public boolean accepts(ChangeSet changes) {
+        return changes.changes().stream().anyMatch(HealthCheckIndex::isAffectedBy);
     }
 
     @Override
-    public void onRestore() {
-        index.markAllDirty();
-        wake();
+    public void onChanges(List<ChangeSet> changes, CatalogView view) {
+        refresh(
+                changes.stream()
+                        .flatMap(set -> set.changes().stream())
+                        .filter(HealthCheckIndex::isAffectedBy)
+                        .map(InstanceChange::key),
+                view);
+    }
+
+    @Override
+    public void onReset(CatalogView view) {
+        refresh(index.keysToRebuild(view), view);
     }
 
     /** Polls the other nodes and retries pending reports. Must be called once a second. */
@@ -138,15 +147,11 @@ public final class HealthCheckCoordinator implements CatalogListener {
         peers.close();
     }
 
-    private void wake() {
-        if (refreshScheduled.compareAndSet(false, true)) {
-            dispatch(this::refresh);
+    private void refresh(Stream<InstanceKey> keys, CatalogView view) {
+        if (closed) {
+            return;
         }
-    }
-
-    private void refresh() {
-        refreshScheduled.set(false);
-        index.refresh(replica.state().views()::current, this::assign);
+        keys.distinct().forEach(key -> index.refresh(key, view, this::assign));
         if (anyProbes == index.probed().isEmpty()) {
             anyProbes = !index.probed().isEmpty();
             tick();

@@ -4,7 +4,6 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
-import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.Collections;
 import java.util.HashMap;
@@ -13,23 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An index of the health checks in the catalog. The apply thread only marks changed instances as dirty. The health check thread re-reads
- * them from the view, and owns all other state. The whole catalog is re-read after a snapshot is installed, or if too many instances are
- * dirty.
- */
+/** An index of the health checks in the catalog. Confined to the health check thread. */
 final class HealthCheckIndex {
-    private static final int MAX_DIRTY = 100_000; // beyond this, a full scan is as fast
 
-    private final Set<InstanceKey> dirty = ConcurrentHashMap.newKeySet();
-    private final AtomicBoolean allDirty = new AtomicBoolean();
     private final Map<InstanceKey, Instance> checked = new HashMap<>();
     private final Set<HealthCheckDefinition> probed = new HashSet<>();
     private final HealthCheckCounters counts;
@@ -38,55 +27,37 @@ final class HealthCheckIndex {
         this.counts = counts;
     }
 
-    /** Marks changed instances that have health checks as dirty, and returns true if there were any. Called on the apply thread. */
-    boolean markDirty(List<ChangeSet> sets) {
-        boolean any = false;
-        for (ChangeSet set : sets) {
-            for (InstanceChange change : set.changes()) {
-                if (hasChecks(change.before()) || hasChecks(change.after())) {
-                    any = true;
-                    if (dirty.size() < MAX_DIRTY) {
-                        dirty.add(change.key());
-                    } else {
-                        markAllDirty();
-                    }
-                }
-            }
-        }
-        return any;
+    /** Returns true if the changed instance has or had a health check. */
+    static boolean isAffectedBy(InstanceChange change) {
+        return hasChecks(change.before()) || hasChecks(change.after());
     }
 
-    void markAllDirty() {
-        allDirty.set(true);
+    /** Returns the instances that have health checks in the index or in the view. */
+    Stream<InstanceKey> keysToRebuild(CatalogView view) {
+        return Stream.concat(
+                List.copyOf(checked.keySet()).stream(),
+                view.image().services().values().stream()
+                        .flatMap(service -> service.instances().values().stream())
+                        .filter(instance -> !instance.spec().checks().isEmpty())
+                        .map(Instance::key));
     }
 
-    /** Re-reads each dirty instance from a view taken after it was marked, and reports the probed checks that were added or removed. */
-    void refresh(Supplier<CatalogView> views, Consumer<HealthCheckDefinition> onAddedOrRemoved) {
-        if (allDirty.getAndSet(false)) {
-            dirty.addAll(checked.keySet());
-            views.get().image().services().values().stream()
-                    .flatMap(service -> service.instances().values().stream())
-                    .filter(instance -> !instance.spec().checks().isEmpty())
-                    .forEach(instance -> dirty.add(instance.key()));
-        }
-        for (InstanceKey key : dirty) {
-            dirty.remove(key);
-            Instance now = views.get()
-                    .find(key)
-                    .filter(HealthCheckIndex::hasChecks)
-                    .map(InstanceView::instance)
-                    .orElse(null);
-            List<HealthCheckDefinition> before = count(now == null ? checked.remove(key) : checked.put(key, now), -1);
-            List<HealthCheckDefinition> after = count(now, 1);
-            for (HealthCheckDefinition check : before) {
-                if (!after.contains(check) && probed.remove(check)) {
-                    onAddedOrRemoved.accept(check);
-                }
+    /** Reads an instance from the view, and reports the probed checks that were added or removed. */
+    void refresh(InstanceKey key, CatalogView view, Consumer<HealthCheckDefinition> onAddedOrRemoved) {
+        Instance now = view.find(key)
+                .filter(HealthCheckIndex::hasChecks)
+                .map(InstanceView::instance)
+                .orElse(null);
+        List<HealthCheckDefinition> before = count(now == null ? checked.remove(key) : checked.put(key, now), -1);
+        List<HealthCheckDefinition> after = count(now, 1);
+        for (HealthCheckDefinition check : before) {
+            if (!after.contains(check) && probed.remove(check)) {
+                onAddedOrRemoved.accept(check);
             }
-            for (HealthCheckDefinition check : after) {
-                if (probed.add(check)) {
-                    onAddedOrRemoved.accept(check);
-                }
+        }
+        for (HealthCheckDefinition check : after) {
+            if (probed.add(check)) {
+                onAddedOrRemoved.accept(check);
             }
         }
     }

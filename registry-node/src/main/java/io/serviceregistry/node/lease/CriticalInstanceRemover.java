@@ -6,11 +6,11 @@ import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
-import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +18,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Such instances stay DOWN, and their removal is deferred by the maximum self-preservation time. Deferring is always safe, so it is not
  * recorded in the log.
  *
- * <p>{@link #changed} is called by the apply thread, and all other methods by the proposer thread.
+ * <p>The change feed's callbacks only queue instances; all other methods are called by the proposer thread.
  */
-public final class CriticalInstanceRemover implements LeaderTask {
+public final class CriticalInstanceRemover implements LeaderTask, ChangeSubscriber {
     /**
      * Maximum number of changed instances, and of due instances, handled per tick. Fits one command, so that a mass removal does not delay
      * renewals.
@@ -46,16 +47,28 @@ public final class CriticalInstanceRemover implements LeaderTask {
     private CriticalInstanceIndex index = new CriticalInstanceIndex();
     private long term;
 
+    @Override
+    public boolean accepts(ChangeSet changes) {
+        return current != null;
+    }
+
     /** Records the changed instances that a health check can remove, for reindexing on the next tick. */
-    public void changed(ChangeSet changes) {
-        if (current == null) {
-            return;
-        }
-        for (InstanceChange change : changes.changes()) {
-            if ((change.before() != null && isRemovable(change.before().instance()))
-                    || (change.after() != null && isRemovable(change.after().instance()))) {
-                changed.add(change.key());
+    @Override
+    public void onChanges(List<ChangeSet> sets, CatalogView view) {
+        for (ChangeSet set : sets) {
+            for (InstanceChange change : set.changes()) {
+                if ((change.before() != null && isRemovable(change.before().instance()))
+                        || (change.after() != null && isRemovable(change.after().instance()))) {
+                    changed.add(change.key());
+                }
             }
+        }
+    }
+
+    @Override
+    public void onReset(CatalogView view) {
+        if (current != null) {
+            removable(view).forEach(instance -> changed.add(instance.key()));
         }
     }
 
@@ -67,11 +80,13 @@ public final class CriticalInstanceRemover implements LeaderTask {
         // reported.
         current = views;
         CatalogView view = views.get();
-        for (Service service : view.image().services().values()) {
-            service.instances().values().stream()
-                    .filter(CriticalInstanceRemover::isRemovable)
-                    .forEach(instance -> index.put(instance, removalAtMillis(instance, view)));
-        }
+        removable(view).forEach(instance -> index.put(instance, removalAtMillis(instance, view)));
+    }
+
+    private static Stream<Instance> removable(CatalogView view) {
+        return view.image().services().values().stream()
+                .flatMap(service -> service.instances().values().stream())
+                .filter(CriticalInstanceRemover::isRemovable);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +22,10 @@ import java.util.function.Supplier;
 /**
  * Leader task that proposes the expiry of leases that were not renewed, and later the removal of their expired instances.
  *
- * <p>It finds new leases for its {@link LeaseExpiryIndex} in the applied change sets. {@link #changed} is called by the apply thread, and all
- * other methods by the proposer thread.
+ * <p>It finds new leases for its {@link LeaseExpiryIndex} in the change feed. The feed's callbacks only queue them; all other
+ * methods are called by the proposer thread.
  */
-public final class LeaseExpirer implements LeaderTask {
+public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
     /**
      * Maximum number of leases checked per log entry. Fits one command, so during a mass expiry a renewal waits only for the few entries in
      * flight, not for the whole backlog.
@@ -52,18 +53,35 @@ public final class LeaseExpirer implements LeaderTask {
     private boolean more;
     private long term;
 
-    /** Queues the leases that a command granted, for indexing on the next tick. */
-    public void changed(ChangeSet changes) {
-        if (!isLeader) {
-            return;
-        }
-        for (InstanceChange change : changes.changes()) {
-            if (change.after() != null
-                    && (change.before() == null
-                            || change.before().instance().leaseId()
-                                    != change.after().instance().leaseId())) {
-                granted.add(new NewLease(change.after().instance().leaseId(), changes.revision()));
+    @Override
+    public boolean accepts(ChangeSet changes) {
+        return isLeader;
+    }
+
+    /** Queues the leases that commands granted, for indexing on the next tick. */
+    @Override
+    public void onChanges(List<ChangeSet> sets, CatalogView view) {
+        for (ChangeSet set : sets) {
+            for (InstanceChange change : set.changes()) {
+                if (change.after() != null
+                        && (change.before() == null
+                                || change.before().instance().leaseId()
+                                        != change.after().instance().leaseId())) {
+                    granted.add(new NewLease(change.after().instance().leaseId(), set.revision()));
+                }
             }
+        }
+    }
+
+    /** Queues all leases, because any of them may be missing from the index. */
+    @Override
+    public void onReset(CatalogView view) {
+        if (isLeader) {
+            view.image()
+                    .leases()
+                    .values()
+                    .forEach(lease ->
+                            granted.add(new NewLease(lease.id(), view.image().revision())));
         }
     }
 

@@ -1,15 +1,17 @@
 package io.serviceregistry.node.replica;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeSubscriber;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the instance changes applied since this process started, by reason. Thread-safe. */
-public final class ChangeCounters {
+public final class ChangeCounters implements ChangeSubscriber {
     private final Map<ChangeReason, LongAdder> byReason = new EnumMap<>(ChangeReason.class);
 
     ChangeCounters() {
@@ -18,10 +20,10 @@ public final class ChangeCounters {
         }
     }
 
-    void count(ChangeSet changes) {
-        for (InstanceChange change : changes.changes()) {
-            counted(change.reason()).increment();
-        }
+    @Override
+    public void onChanges(List<ChangeSet> sets, CatalogView view) {
+        sets.forEach(
+                set -> set.changes().forEach(change -> counted(change.reason()).increment()));
     }
 
     /** Returns the number of instance changes with the given reason. */

@@ -3,6 +3,8 @@ package io.serviceregistry.node.replica;
 import io.serviceregistry.node.consistency.BootstrapIdProposer;
 import io.serviceregistry.node.consistency.ConsistencyChecker;
 import io.serviceregistry.node.consistency.FeatureLevelRaiser;
+import io.serviceregistry.node.lease.CriticalInstanceRemover;
+import io.serviceregistry.node.lease.LeaseExpirer;
 import io.serviceregistry.node.lease.RenewalBatcher;
 import io.serviceregistry.node.lease.TimedStateExpirer;
 import io.serviceregistry.node.replication.ConsensusView;
@@ -42,14 +44,19 @@ public final class Replica {
             Clock clock,
             ReplicaThreads threads) {
         this.state = state;
+        LeaseExpirer expirer = new LeaseExpirer();
+        CriticalInstanceRemover remover = new CriticalInstanceRemover();
+        // These subscribers only queue keys for the proposer thread.
+        state.feed().subscribe(expirer, Runnable::run);
+        state.feed().subscribe(remover, Runnable::run);
         this.writes = new WritePath(
                 log,
                 consensus,
                 peers,
                 state.views(),
                 List.of(
-                        state.expirer(),
-                        state.remover(),
+                        expirer,
+                        remover,
                         new TimedStateExpirer(),
                         new AccessControlEnabler(settings.enforceAccess()),
                         new ConsistencyChecker(state.digests(), consensus, peers, clock),
@@ -73,7 +80,8 @@ public final class Replica {
                 threads.completions(),
                 threads.loops(),
                 settings.readIndexTimeout());
-        state.reports().setCallbacks(writes::wake, () -> barrier.ageMillis().isPresent());
+        state.dispatcher().onLeadership(writes::wake);
+        state.feed().subscribe(new ExpiryLogger(() -> barrier.ageMillis().isPresent()), threads.completions());
     }
 
     /** Returns the state that results from the log entries applied on this node. */

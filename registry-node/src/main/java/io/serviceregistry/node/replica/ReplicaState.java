@@ -6,8 +6,7 @@ import io.serviceregistry.node.consistency.LocalStateVerifier;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.lease.CriticalInstanceRemover;
-import io.serviceregistry.node.lease.LeaseExpirer;
+import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.watch.WatchHub;
@@ -19,11 +18,10 @@ public final class ReplicaState {
     private final ViewPublisher views;
     private final DigestHistory digests;
     private final LocalStateVerifier verifier;
-    private final LeaseExpirer expirer = new LeaseExpirer();
-    private final CriticalInstanceRemover remover = new CriticalInstanceRemover();
+    private final ChangeFeed feed;
     private final WatchHub watches;
     private final ChangeCounters counts = new ChangeCounters();
-    private final ChangeDispatcher reports;
+    private final ChangeDispatcher dispatcher;
     private final LogApplier applier;
 
     /**
@@ -38,8 +36,12 @@ public final class ReplicaState {
         this.digests = new DigestHistory(settings.digestInterval());
         this.verifier = new LocalStateVerifier(settings.nodeId(), digests, onDivergence);
         this.watches = new WatchHub(settings.watches(), views::current, threads.watchMarks(), threads.watchFanout());
-        this.reports = new ChangeDispatcher(expirer, remover, watches, counts, threads.completions());
-        this.applier = new LogApplier(views, reports, verifier, settings.supportedLevel());
+        this.feed = new ChangeFeed(views::current);
+        // These subscribers never block, and a hand-off would add to the latency of every watch event.
+        feed.subscribe(watches, Runnable::run);
+        feed.subscribe(counts, Runnable::run);
+        this.dispatcher = new ChangeDispatcher(feed, threads.completions());
+        this.applier = new LogApplier(views, dispatcher, verifier, settings.supportedLevel());
     }
 
     /** Returns the applier that committed log entries must be passed to. */
@@ -47,9 +49,9 @@ public final class ReplicaState {
         return applier;
     }
 
-    /** Adds a listener for all catalog changes. Must be called before the log is replayed. */
-    public void addListener(CatalogListener listener) {
-        reports.add(listener);
+    /** Returns the feed of all catalog changes. */
+    public ChangeFeed feed() {
+        return feed;
     }
 
     /** Returns the publisher of the catalog views. */
@@ -77,15 +79,7 @@ public final class ReplicaState {
         return counts;
     }
 
-    LeaseExpirer expirer() {
-        return expirer;
-    }
-
-    CriticalInstanceRemover remover() {
-        return remover;
-    }
-
-    ChangeDispatcher reports() {
-        return reports;
+    ChangeDispatcher dispatcher() {
+        return dispatcher;
     }
 }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * is invalid and the node exits.
  */
 public final class LogApplier {
+    /** Maximum number of change sets in a batch, and of entries for which a change is held back, because reads may wait for it. */
     private static final int MAX_UNREPORTED = 500;
 
     private final ViewPublisher views;
@@ -31,6 +32,7 @@ public final class LogApplier {
     private final StateVerifier verifier;
     private final int supportedLevel;
     private final List<ChangeSet> unreported = new ArrayList<>();
+    private long unreportedSince;
     private ReplicatedState state = new RegistryState(StateImage.empty());
 
     /**
@@ -83,6 +85,9 @@ public final class LogApplier {
             LogEntry entry,
             @Nullable CompletableFuture<List<CommandResult>> proposer,
             boolean more) {
+        if (unreported.isEmpty()) {
+            unreportedSince = logIndex;
+        }
         state.beginEntry(entry.header(term, logIndex));
         List<CommandResult> results = new ArrayList<>(entry.commands().size());
         for (LoggedCommand command : entry.commands()) {
@@ -93,7 +98,10 @@ public final class LogApplier {
             }
         }
         StateImage image = publish();
-        if (proposer != null || !more || unreported.size() >= MAX_UNREPORTED) {
+        if (proposer != null
+                || !more
+                || unreported.size() >= MAX_UNREPORTED
+                || logIndex - unreportedSince >= MAX_UNREPORTED) {
             report();
         }
         if (proposer != null) {

@@ -25,7 +25,7 @@ final class ChangeCursor {
         while (part.size() < limits.maxEvents() && bytes < limits.messageBytes() && events.hasNext()) {
             WatchEvent event = events.next();
             part.add(event);
-            bytes += InstanceSizeEstimator.ofEvent(event);
+            bytes += event.estimatedBytes();
         }
         return new Changes(fromRevision, batch.toRevision(), batch.coalesced(), events.hasNext(), part);
     }

@@ -5,6 +5,8 @@ import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.feed.ChangeLog;
+import io.serviceregistry.node.feed.InstanceSizeEstimator;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.InstanceSizeEstimator;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;

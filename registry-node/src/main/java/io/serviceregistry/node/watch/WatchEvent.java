@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.feed.InstanceSizeEstimator;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -47,5 +48,10 @@ public record WatchEvent(
         Kind kind = !matches ? Kind.LEFT : matched ? Kind.CHANGED : Kind.JOINED;
         return Optional.of(new WatchEvent(
                 kind, revision, key, matches ? after : null, before == null ? null : before.status(), reason));
+    }
+
+    /** Returns the estimated encoded size in bytes. An event without an instance still carries the key. */
+    int estimatedBytes() {
+        return Math.max(InstanceSizeEstimator.FIXED_BYTES, InstanceSizeEstimator.of(instance));
     }
 }

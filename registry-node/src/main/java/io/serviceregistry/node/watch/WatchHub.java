@@ -3,6 +3,9 @@ package io.serviceregistry.node.watch;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeHistory;
+import io.serviceregistry.node.feed.ChangeLog;
+import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import java.util.List;
@@ -15,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages all watches of a node. Receives every change set in revision order, appends it to the change log, and wakes the subscriptions of
+ * Manages all watches of a node. Receives every change set from the change feed, appends it to the change log, and wakes the subscriptions of
  * the affected services.
  *
  * <p>One thread registers subscriptions and appends changes, so a new watch neither misses nor repeats an event. That thread only marks and
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe, never blocks.
  */
-public final class WatchHub {
+public final class WatchHub implements ChangeSubscriber {
     /** Maximum number of changes plus affected subscriptions that the apply thread handles inline. */
     static final int MAX_INLINE_MARKS = 32;
 
@@ -64,13 +67,12 @@ public final class WatchHub {
                 limits.maxWatches(), displaced -> displaced.end(new TooManyWatchesException(limits.maxWatches())));
     }
 
-    /** Delivers catalog changes to the watches. Must be called in revision order, after the view with these changes is published. */
-    public void onChanges(List<ChangeSet> changes) {
+    @Override
+    public void onChanges(List<ChangeSet> changes, CatalogView view) {
         if (!tryMarkInline(changes)) {
             enqueue(() -> {
                 changes.forEach(this::append);
                 reauthorizeIfNeeded();
-                notifyListeners();
             });
         }
     }
@@ -85,7 +87,6 @@ public final class WatchHub {
                     && isSmall(changes);
             if (inline) {
                 changes.forEach(this::append);
-                notifyListeners();
             }
             return inline;
         } finally {
@@ -140,25 +141,18 @@ public final class WatchHub {
                 .forEach(each -> each.changed(changes.revision()));
     }
 
-    /** Clears the change log and resyncs all watches, after the state was restored from a local or received snapshot. */
-    public void onRestore(CatalogView view) {
+    /** Clears the change log and resyncs all watches. */
+    @Override
+    public void onReset(CatalogView view) {
         enqueue(() -> {
             log.reset(view.image().revision());
             subscriptions.all().forEach(each -> each.resync(view, Reason.STATE_REPLACED));
-            notifyListeners();
         });
     }
 
-    /**
-     * Adds a listener that runs after the {@link #history} grows or is reset, and after {@link #closeAll} and {@link #reopen}. It must not
-     * block or throw.
-     */
-    public void addListener(Runnable listener) {
+    /** Adds a listener that runs after {@link #closeAll} and {@link #reopen}. It must not block or throw. */
+    public void addStateListener(Runnable listener) {
         listeners.add(listener);
-    }
-
-    private void notifyListeners() {
-        listeners.forEach(Runnable::run);
     }
 
     /** Sends bookmarks to idle watches, and closes watches that are too slow or no longer authorized. Must be called once a second. */
@@ -246,7 +240,7 @@ public final class WatchHub {
         enqueue(() -> {
             closeCause = cause;
             subscriptions.all().forEach(each -> each.end(cause));
-            notifyListeners();
+            listeners.forEach(Runnable::run);
         });
     }
 
@@ -254,13 +248,13 @@ public final class WatchHub {
     public void reopen() {
         enqueue(() -> {
             closeCause = null;
-            notifyListeners();
+            listeners.forEach(Runnable::run);
         });
     }
 
     /** Returns read-only access to the retained changes. */
-    public WatchHistory history() {
-        return new WatchHistory(log);
+    public ChangeHistory history() {
+        return new ChangeHistory(log);
     }
 
     /** Returns the number of open watches. */

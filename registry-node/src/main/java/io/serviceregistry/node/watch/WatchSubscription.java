@@ -2,6 +2,8 @@ package io.serviceregistry.node.watch;
 
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeLog;
+import io.serviceregistry.node.feed.InstanceSizeEstimator;
 import io.serviceregistry.node.watch.WatchMessage.Bookmark;
 import io.serviceregistry.node.watch.WatchMessage.Changes;
 import io.serviceregistry.node.watch.WatchMessage.Resync;
@@ -269,13 +271,27 @@ public final class WatchSubscription {
             finish(end.get());
             return;
         }
-        unsent = sink.tryReserve(InstanceSizeEstimator.of(message, filter), this::wake) ? null : message;
+        unsent = sink.tryReserve(estimatedBytes(message), this::wake) ? null : message;
         if (unsent != null) {
             return;
         }
         idleTicks.set(0);
         counts.countSent();
         sink.send(message);
+    }
+
+    private long estimatedBytes(WatchMessage message) {
+        if (message instanceof Snapshot part) {
+            return part.instances().stream()
+                    .mapToLong(InstanceSizeEstimator::of)
+                    .sum();
+        }
+        if (message instanceof Changes part) {
+            return part.events().stream().mapToLong(WatchEvent::estimatedBytes).sum();
+        }
+        return message instanceof Synced
+                ? (long) InstanceSizeEstimator.FIXED_BYTES * filter.services().size()
+                : 0;
     }
 
     private void startResync(PendingResync next) {

@@ -1,7 +1,7 @@
 /**
  * Watches, which stream catalog changes to clients in revision order, with flow control per client.
  *
- * <p>{@code WatchHub} receives each change set once, retains it in the bounded {@code ChangeLog}, and wakes each affected
+ * <p>{@code WatchHub} subscribes to the change feed, retains each change set in the bounded {@code ChangeLog}, and wakes each affected
  * {@code WatchSubscription}. A subscription has no queue: it reads the change log from its own position when its watcher is ready, so a slow
  * watcher costs no more than a fast one.
  */

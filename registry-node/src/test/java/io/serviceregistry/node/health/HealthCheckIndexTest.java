@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
-import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -19,6 +20,7 @@ class HealthCheckIndexTest {
     private final StateMachineDriver registry = StateMachineDriver.started();
     private final HealthCheckCounters counts = new HealthCheckCounters();
     private final HealthCheckIndex index = new HealthCheckIndex(counts);
+    private final List<InstanceKey> changed = new ArrayList<>();
 
     @Test
     void ignoresInstancesWithoutChecks() {
@@ -47,7 +49,7 @@ class HealthCheckIndexTest {
         refreshIndex();
         registry.apply(Fixtures.deregister("web/w1", 0));
         registerProbed("web/w2");
-        index.markAllDirty();
+        index.keysToRebuild(new CatalogView(registry.image())).forEach(changed::add);
         assertThat(refreshIndex()).hasSize(2);
         assertThat(index.probed()).extracting(HealthCheckDefinition::key).containsExactly(Fixtures.key("web/w2"));
     }
@@ -60,13 +62,16 @@ class HealthCheckIndexTest {
     }
 
     private boolean markChanges() {
-        return index.markDirty(
-                List.of(new ChangeSet(registry.revision(), registry.timeMillis(), registry.lastChanges())));
+        return changed.addAll(registry.lastChanges().stream()
+                .filter(HealthCheckIndex::isAffectedBy)
+                .map(InstanceChange::key)
+                .toList());
     }
 
     private List<HealthCheckDefinition> refreshIndex() {
         List<HealthCheckDefinition> reported = new ArrayList<>();
-        index.refresh(() -> new CatalogView(registry.image()), reported::add);
+        changed.forEach(key -> index.refresh(key, new CatalogView(registry.image()), reported::add));
+        changed.clear();
         return reported;
     }
 }

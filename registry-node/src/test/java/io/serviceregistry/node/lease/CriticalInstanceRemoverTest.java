@@ -19,6 +19,7 @@ import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
@@ -174,6 +175,8 @@ class CriticalInstanceRemoverTest {
 
     private void apply(Command command) {
         registry.apply(command);
-        remover.changed(new ChangeSet(registry.revision(), registry.timeMillis(), registry.lastChanges()));
+        ChangeFeed feed = new ChangeFeed(() -> new CatalogView(registry.image()));
+        feed.subscribe(remover, Runnable::run);
+        feed.publish(List.of(new ChangeSet(registry.revision(), registry.timeMillis(), registry.lastChanges())));
     }
 }

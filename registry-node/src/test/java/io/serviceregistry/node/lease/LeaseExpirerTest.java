@@ -34,7 +34,7 @@ class LeaseExpirerTest {
     private long nowMillis;
 
     LeaseExpirerTest() {
-        log.listen(expirer::changed);
+        log.listen(changes -> expirer.onChanges(List.of(changes), log.views().current()));
         ClusterSettings noHoldsNoGrace = new ClusterSettings(0, 600_000, 1_000, 10_000, 10_000, 100, 5, 600_000);
         log.apply(0, new AdoptSettings(noHoldsNoGrace), new BeginTerm(1));
     }
@@ -91,6 +91,17 @@ class LeaseExpirerTest {
         startTerm();
 
         assertThat(runUntilNoLeaseIsLeft()).containsExactly("removed at " + TTL);
+    }
+
+    @Test
+    void indexesMissedLeasesWhenTheFeedIsReset() {
+        LeaseExpirer unsubscribed = new LeaseExpirer();
+        unsubscribed.beginTerm(1, log.views()::current);
+        register("i-1", 0);
+
+        unsubscribed.onReset(log.views().current());
+
+        assertThat(unsubscribed.dueCommands(log.views().current(), TTL)).hasSize(1);
     }
 
     @Test

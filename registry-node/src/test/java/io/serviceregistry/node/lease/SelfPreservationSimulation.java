@@ -242,7 +242,7 @@ class SelfPreservationSimulation {
             state.beginEntry(header);
             RegistryState.ApplyResult applied = state.apply(logged);
             if (applied.changes() != null) {
-                expirer.changed(applied.changes());
+                expirer.onChanges(List.of(applied.changes()), new CatalogView(state.image()));
             }
             assertThat(restarting.digest()).as("the digest after a restart").isEqualTo(state.digest());
             return applied.result().outcome();

@@ -2,17 +2,23 @@ package io.serviceregistry.node.replica;
 
 import io.serviceregistry.node.lease.LeaseExpirer;
 import java.lang.reflect.Field;
+import java.util.List;
 
 /** Injects bugs into the wiring of a replica by reflection, where no interface allows it. */
 public final class ReplicaBugInjector {
     private ReplicaBugInjector() {}
 
-    /** Sends applied changes to an unused expirer, so that the leader's expirer never learns of new leases. */
+    /** Unsubscribes the leader's expirer from the change feed, so that it never learns of new leases. */
     public static void hideChangesFromTheExpirer(ReplicaState state) {
+        ((List<?>) field(state.feed(), "subscriptions"))
+                .removeIf(each -> field(each, "subscriber") instanceof LeaseExpirer);
+    }
+
+    private static Object field(Object owner, String name) {
         try {
-            Field expirer = ChangeDispatcher.class.getDeclaredField("expirer");
-            expirer.setAccessible(true);
-            expirer.set(state.reports(), new LeaseExpirer());
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }

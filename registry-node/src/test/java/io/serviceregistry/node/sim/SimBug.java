@@ -128,7 +128,7 @@ enum SimBug implements SimBugHooks {
     },
     NEW_LEASES_NOT_INDEXED("new leases do not reach the expiry index", "EventualExpiry") {
         @Override
-        public void onStateCreated(ReplicaState state) {
+        public void onReplicaCreated(ReplicaState state) {
             ReplicaBugInjector.hideChangesFromTheExpirer(state);
         }
     },

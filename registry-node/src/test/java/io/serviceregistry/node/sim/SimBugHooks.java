@@ -25,8 +25,8 @@ interface SimBugHooks {
         return snapshot;
     }
 
-    /** Called when a starting node has created its replica state. */
-    default void onStateCreated(ReplicaState state) {}
+    /** Called when a starting node has created its replica. */
+    default void onReplicaCreated(ReplicaState state) {}
 
     /** Returns the replicator to which a node proposes entries. */
     default Replicator replicator(SimNode node) {

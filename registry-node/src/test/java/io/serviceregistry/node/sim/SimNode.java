@@ -107,10 +107,11 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         ReplicaState state =
                 new ReplicaState(settings, threads, found -> cluster.checker().onDivergenceChange(this, found));
         replicaState = state;
-        hooks.onStateCreated(state);
+
         Replica whole = new Replica(
                 settings, state, hooks.replicator(this), raft, hooks.peers(cluster.network(), this), this, threads);
         replica = whole;
+        hooks.onReplicaCreated(state);
         reads = hooks.reads(whole.barrier(), this);
         memory = new SimState(this, hooks.alterSnapshot(image));
         state.applier().restore(memory);

@@ -48,7 +48,7 @@ class WatchHubTest {
     void registerOneInstance() {
         registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.NEWEST));
         registry.apply(Fixtures.register("payments/i-1"));
-        hub.onRestore(view());
+        hub.onReset(view());
     }
 
     @Test
@@ -65,7 +65,7 @@ class WatchHubTest {
     void aSmallChangeNeedsNoHandOffButNeverOvertakesAQueuedTask() {
         Queue<Runnable> tasks = new ArrayDeque<>();
         hub = new WatchHub(new WatchLimits(100, 1 << 20, 10), this::view, tasks::add, Runnable::run);
-        hub.onRestore(view());
+        hub.onReset(view());
         watch();
         change(Fixtures.register("payments/i-2"));
         assertThat(tasks).hasSize(3);
@@ -143,7 +143,7 @@ class WatchHubTest {
         watch();
         assertThat(hub.counts().sent()).as("snapshot and end of it").isEqualTo(2);
         registry.apply(Fixtures.register("payments/i-2"));
-        hub.onRestore(view());
+        hub.onReset(view());
         assertThat(hub.counts().resyncs(Reason.STATE_REPLACED)).isEqualTo(1);
         assertThat(hub.counts().sent()).isEqualTo(5);
         sink.ready = false;
@@ -187,7 +187,7 @@ class WatchHubTest {
     void createsTheEventsOfALargeRevisionLazily() {
         WatchBatchLimits twoAtOnce = new WatchBatchLimits(1_000, 2, 1 << 20);
         hub = new WatchHub(new WatchLimits(100, 1 << 20, 10, twoAtOnce), this::view, Runnable::run, Runnable::run);
-        hub.onRestore(view());
+        hub.onReset(view());
         int instances = 30;
         for (int i = 0; i < instances; i++) {
             change("payments/many-" + i);
@@ -253,7 +253,8 @@ class WatchHubTest {
         hub.onChanges(
                 List.of(Objects.requireNonNull(registry.apply(registry.nextHeader(registry.timeMillis()), commands)
                         .get(0)
-                        .changes())));
+                        .changes())),
+                view());
     }
 
     private void watch() {

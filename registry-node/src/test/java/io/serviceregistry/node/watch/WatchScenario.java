@@ -97,11 +97,11 @@ final class WatchScenario {
             history.add(new CatalogView(state.image()));
             if (changes != null) {
                 history.add(changes);
-                hub.onChanges(List.of(bug.alterChanges(changes)));
+                hub.onChanges(List.of(bug.alterChanges(changes)), history.newest());
             }
         }
         if (random.nextInt(60) == 0) {
-            hub.onRestore(history.newest());
+            hub.onReset(history.newest());
         }
     }
 

@@ -227,4 +227,8 @@ public final class AdmissionControl {
             throw new NotServingException(Reason.STATE_DIVERGED, difference);
         });
     }
+
+    boolean isDiverged() {
+        return readiness.divergence().isPresent();
+    }
 }

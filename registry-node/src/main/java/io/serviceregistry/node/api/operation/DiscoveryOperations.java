@@ -3,8 +3,6 @@ package io.serviceregistry.node.api.operation;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.error.NotServingException;
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.validation.FieldValidator;
@@ -12,6 +10,7 @@ import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.SelectorParser;
 import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
+import io.serviceregistry.node.api.view.CatalogSource;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
@@ -109,11 +108,16 @@ public final class DiscoveryOperations {
     public record ServicesResult(ReadView from, List<ServiceSummary> services, String nextPageToken) {}
 
     private final String clusterId;
-    private final AuthorizedReader reads;
+    private final CatalogSource catalog;
 
-    public DiscoveryOperations(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
+    public DiscoveryOperations(String clusterId, CatalogSource catalog) {
         this.clusterId = clusterId;
-        this.reads = new AuthorizedReader(consistency, admission);
+        this.catalog = catalog;
+    }
+
+    /** Returns the catalog that these operations read. */
+    public CatalogSource catalog() {
+        return catalog;
     }
 
     /** Looks up the instances of a service. */
@@ -163,8 +167,7 @@ public final class DiscoveryOperations {
                                         AliasPermissions.need(key.service().namespace(), alias)))
                 .distinct()
                 .toArray(RequiredPermission[]::new);
-        AccessTicket ticket = reads.admission().admit(caller, ApiAction.RENEW, needs);
-        return reads.view(ticket, read)
+        return catalog.viewToWrite(caller, read, needs)
                 .thenApply(from -> from.view()
                         .find(key)
                         .or(() -> CaseInsensitiveServiceFinder.of(key.service(), from.view()).stream()
@@ -193,15 +196,13 @@ public final class DiscoveryOperations {
 
     /** Finds the lease id of an instance in order to renew it. Needs the register permission, not the discover permission. */
     CompletableFuture<Optional<Long>> findLease(ApiCaller caller, InstanceKey key, ReadParameters read) {
-        AccessTicket ticket = reads.admission()
-                .admit(caller, ApiAction.RENEW, RequiredPermission.of(AccessVerb.REGISTER, key.service()));
-        return reads.view(ticket, read)
+        return catalog.viewToWrite(caller, read, RequiredPermission.of(AccessVerb.REGISTER, key.service()))
                 .thenApply(from ->
                         from.view().find(key).map(found -> found.instance().leaseId()));
     }
 
     private CompletableFuture<ReadView> view(ApiCaller caller, AccessScope scope, ReadParameters read) {
-        return reads.view(caller, RequiredPermission.of(AccessVerb.DISCOVER, scope), read);
+        return catalog.view(caller, read, RequiredPermission.of(AccessVerb.DISCOVER, scope));
     }
 
     private static ServicesResult page(ReadView from, String namespace, int size, String after, PageTokenCodec tokens) {

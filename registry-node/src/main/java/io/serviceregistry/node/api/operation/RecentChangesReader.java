@@ -5,14 +5,13 @@ import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
-import io.serviceregistry.node.api.view.NamespaceView;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.watch.WatchHistory;
-import io.serviceregistry.node.watch.WatchHistory.HistoryItem;
+import io.serviceregistry.node.feed.ChangeHistory;
+import io.serviceregistry.node.feed.ChangeHistory.HistoryItem;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -35,10 +34,10 @@ public final class RecentChangesReader {
 
     private final String clusterId;
     private final AuthorizedReader reads;
-    private final WatchHistory history;
+    private final ChangeHistory history;
 
     public RecentChangesReader(
-            String clusterId, ConsistentViewProvider consistency, AdmissionControl admission, WatchHistory history) {
+            String clusterId, ConsistentViewProvider consistency, AdmissionControl admission, ChangeHistory history) {
         this.clusterId = clusterId;
         this.reads = new AuthorizedReader(consistency, admission);
         this.history = history;
@@ -78,14 +77,7 @@ public final class RecentChangesReader {
                                 size == 0 ? DEFAULT_PAGE_SIZE : size)));
     }
 
-    /** Returns a view of a namespace and its recent changes. Fails like the methods of {@link DiscoveryOperations}. */
-    public CompletableFuture<NamespaceView> namespace(ApiCaller caller, String namespace, ReadParameters read) {
-        String checked = InstanceValidator.namespace("namespace", namespace);
-        return reads.view(caller, RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(checked)), read)
-                .thenApply(from -> new NamespaceView(from, checked, history));
-    }
-
-    private static Page page(ReadView from, PageTokenCodec tokens, WatchHistory.Page found) {
+    private static Page page(ReadView from, PageTokenCodec tokens, ChangeHistory.Page found) {
         from.requireKnown(() -> !found.changes().isEmpty());
         return new Page(
                 from,

@@ -167,11 +167,6 @@ public final class WatchOperations {
         return explained;
     }
 
-    /** Returns a catalog reader for a protocol server that follows all changes once, on behalf of all its callers. */
-    public CatalogReader catalogReads() {
-        return new CatalogReader(reads, hub);
-    }
-
     /** Returns this node's current view and an upper bound on its age. */
     public ReadView now() {
         return reads.consistency().now();

@@ -3,8 +3,8 @@ package io.serviceregistry.node.api.view;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.watch.WatchHistory;
-import io.serviceregistry.node.watch.WatchHistory.HistoryItem;
+import io.serviceregistry.node.feed.ChangeHistory;
+import io.serviceregistry.node.feed.ChangeHistory.HistoryItem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
@@ -27,9 +27,9 @@ public final class NamespaceView {
 
     private final ReadView from;
     private final String namespace;
-    private final WatchHistory history;
+    private final ChangeHistory history;
 
-    public NamespaceView(ReadView from, String namespace, WatchHistory history) {
+    public NamespaceView(ReadView from, String namespace, ChangeHistory history) {
         this.from = from;
         this.namespace = namespace;
         this.history = history;
@@ -60,7 +60,7 @@ public final class NamespaceView {
     /** Returns the changes from a registry time up to this view's revision, as far as this node retains them. */
     public RecentChanges changesSince(long sinceMillis) {
         long revision = from.state().revision();
-        WatchHistory.Page page = history.before(revision, Integer.MAX_VALUE, any -> true, CHANGE_BATCH_SIZE);
+        ChangeHistory.Page page = history.before(revision, Integer.MAX_VALUE, any -> true, CHANGE_BATCH_SIZE);
         long known = Math.min(revision, page.newestRevision());
         List<InstanceChange> changes = new ArrayList<>();
         while (true) {

@@ -1,6 +1,5 @@
 package io.serviceregistry.node.core.view;
 
-import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -10,11 +9,11 @@ import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
 /** Read-only queries on an immutable copy of the state. Thread-safe. */
@@ -37,6 +36,21 @@ public record CatalogView(StateImage image) {
     /** Returns the service, or empty if it has no instances. */
     public Optional<Service> findService(ServiceKey key) {
         return Optional.ofNullable(image.services().get(key));
+    }
+
+    /** Returns all instances of a namespace, sorted by service and instance id. */
+    public Stream<InstanceView> instances(String namespace) {
+        return services(namespace, "", Integer.MAX_VALUE).stream().flatMap(service -> views(service).stream());
+    }
+
+    /** Returns the revision at which an instance of the service last changed or was removed, or 0 if the service has no instances. */
+    public long modifiedRevision(ServiceKey key) {
+        return findService(key).map(Service::modifiedRevision).orElse(0L);
+    }
+
+    /** Returns the revision at which permissions last changed. */
+    public long permissionsRevision() {
+        return image.access().revision();
     }
 
     /** Returns the total number of instances. */
@@ -105,15 +119,6 @@ public record CatalogView(StateImage image) {
         return next != null
                 && next.namespace().equals(prefix.namespace())
                 && next.service().startsWith(prefix.service());
-    }
-
-    /** Returns the keys of all instances in a namespace, oldest registration first. */
-    public List<InstanceKey> keysByAge(String namespace) {
-        return services(namespace, "", Integer.MAX_VALUE).stream()
-                .flatMap(service -> service.instances().values().stream())
-                .sorted(Comparator.comparingLong(Instance::leaseId))
-                .map(Instance::key)
-                .toList();
     }
 
     /** Returns true if the service is in self-preservation. */

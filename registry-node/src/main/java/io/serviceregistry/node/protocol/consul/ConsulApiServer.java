@@ -73,7 +73,7 @@ public final class ConsulApiServer implements ProtocolServer {
         this.node = node;
         this.index = scheduler("consul-index");
         this.catalogs = new ConsulCatalogCache(
-                node.operations().watches().catalogReads(), config.protocol().namespace(), index);
+                node.operations().discovery().catalog(), config.protocol().namespace(), index);
         this.waiters = new BlockingQueryWaiters(maxWaiting);
         // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
         // of their paths.
@@ -90,8 +90,7 @@ public final class ConsulApiServer implements ProtocolServer {
     public void start() {
         TtlCheckTimers timers = new TtlCheckTimers(node.operations().registrations(), node.consensus(), node.clock());
         ConsulCatalogUpdater updater = new ConsulCatalogUpdater(catalogs, waiters, timers, index, node.clock());
-        node.operations().watches().catalogReads().onChange(updater::onChange);
-        updater.onChange();
+        catalogs.start(updater::onChange);
         config.bridge().ifPresent(url -> {
             ConsulBridge bridge = bridge(new HttpConsulAgentClient(url));
             var unused = scheduler("consul-bridge")

@@ -210,7 +210,7 @@ final class ConsulBlockingQueries {
         if (call.has("stale")
                 || topic.equals(BlockingQueryTopic.NOTHING)
                 || (allowStale && !hasLeader.getAsBoolean())) {
-            return catalogs.read(caller, ConsulCatalogCache.LOCAL, needs);
+            return catalogs.read(caller, ReadParameters.LOCAL, needs);
         }
         if (!allowStale) {
             return catalogs.read(caller, ReadParameters.LINEARIZABLE, needs);
@@ -221,7 +221,7 @@ final class ConsulBlockingQueries {
                         needs)
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                         ? failedFuture(failure)
-                        : catalogs.read(caller, ConsulCatalogCache.LOCAL, needs));
+                        : catalogs.read(caller, ReadParameters.LOCAL, needs));
     }
 
     private static long index(String text) {

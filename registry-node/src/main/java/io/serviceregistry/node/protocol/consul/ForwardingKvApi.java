@@ -116,7 +116,7 @@ final class ForwardingKvApi implements ConsulKvApi {
      */
     private CompletableFuture<AuthorizedCatalog> authorizeRead(ConsulRequest call) {
         RequiredPermission permission = permission(AccessVerb.DISCOVER, call);
-        return catalogs.read(call.caller(), ConsulCatalogCache.LOCAL, permission)
+        return catalogs.read(call.caller(), ReadParameters.LOCAL, permission)
                 .thenCompose(authorized -> authorized.readView().permissions().unenforced() || call.has("stale")
                         ? completedFuture(authorized)
                         : catalogs.read(call.caller(), ReadParameters.LINEARIZABLE, permission));

@@ -1,12 +1,14 @@
 package io.serviceregistry.node.protocol.dns;
 
-import io.serviceregistry.node.api.operation.DiscoveryOperations;
-import io.serviceregistry.node.api.operation.InstancesQuery;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.view.CatalogSource;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.section.DnsConfig;
+import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.DnsResponseCode;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
@@ -15,7 +17,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Looks up the records of a DNS name in the catalog, subject to admission control. Records in the local view are returned immediately,
@@ -45,28 +46,21 @@ final class DnsCatalogLookup {
         }
     }
 
-    private final DiscoveryOperations discovery;
-    private final InstancesQuery local;
-    private final InstancesQuery linearizable;
+    private final CatalogSource catalog;
+    private final RequiredPermission need;
     private final ServiceRecordCache services;
     private final ConsulNodeRecords nodes;
     private final Executor thread;
     private int waiting;
 
-    DnsCatalogLookup(
-            DnsConfig config, DiscoveryOperations discovery, ScheduledExecutorService thread, Executor background) {
+    DnsCatalogLookup(DnsConfig config, CatalogSource catalog, Executor thread, Executor background) {
         String namespace = config.protocol().namespace();
-        this.discovery = discovery;
-        this.local = query(namespace, new ReadParameters(ReadParameters.Level.LOCAL, 0, 0));
-        this.linearizable = query(namespace, ReadParameters.LINEARIZABLE);
+        this.catalog = catalog;
+        // The letter case of the service is not known yet, so its own permission is checked in the view.
+        this.need = RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace));
         this.services = new ServiceRecordCache(config);
-        this.nodes = new ConsulNodeRecords(namespace, thread, background);
+        this.nodes = new ConsulNodeRecords(catalog, namespace, thread, background);
         this.thread = thread;
-    }
-
-    /** Returns a query for the whole namespace, used only to get a view and its permissions. The service's letter case is not known yet. */
-    private static InstancesQuery query(String namespace, ReadParameters read) {
-        return new InstancesQuery(namespace, Optional.empty(), DiscoveryOperations.HealthFilter.HEALTHY, "", read);
     }
 
     /** Looks up a name. The future fails if admission control rejects the query or the read fails. */
@@ -81,7 +75,7 @@ final class DnsCatalogLookup {
     private CompletableFuture<LookupResult> findLocal(InetAddress sender, ParsedDnsName subject) {
         // A UDP source address can be spoofed, so DNS must not use up that address's rate limit for the other APIs.
         ApiCaller caller = new ApiCaller("dns:" + sender.getHostAddress(), TIMEOUT, RequestCredentials.NONE);
-        return view(caller, local).thenCompose(from -> {
+        return view(caller, ReadParameters.LOCAL).thenCompose(from -> {
             LookupResult result = findIn(from, subject);
             if (result.code() != DnsResponseCode.NXDOMAIN || !subject.dependsOnCatalog()) {
                 return CompletableFuture.completedFuture(result);
@@ -95,7 +89,9 @@ final class DnsCatalogLookup {
     private CompletableFuture<LookupResult> confirmAbsence(
             ApiCaller caller, ParsedDnsName subject, ReadView localView) {
         waiting++;
-        return (isStale(localView) ? CompletableFuture.completedFuture(localView) : view(caller, linearizable))
+        return (isStale(localView)
+                        ? CompletableFuture.completedFuture(localView)
+                        : view(caller, ReadParameters.LINEARIZABLE))
                 .thenCompose(from -> subject.kind() == ParsedDnsName.Kind.NODE
                         ? nodes.catchUp(from).thenApply(done -> findIn(from, subject))
                         : CompletableFuture.completedFuture(findIn(from, subject)))
@@ -105,10 +101,9 @@ final class DnsCatalogLookup {
                 .whenCompleteAsync((found, failure) -> waiting--, thread);
     }
 
-    private CompletableFuture<ReadView> view(ApiCaller caller, InstancesQuery query) {
+    private CompletableFuture<ReadView> view(ApiCaller caller, ReadParameters read) {
         try {
-            CompletableFuture<ReadView> view =
-                    discovery.instances(caller, query).thenApply(DiscoveryOperations.InstancesResult::from);
+            CompletableFuture<ReadView> view = catalog.view(caller, read, need);
             return view.isDone() ? view : view.whenCompleteAsync((found, failure) -> {}, thread);
         } catch (RuntimeException rejected) {
             return CompletableFuture.failedFuture(rejected);

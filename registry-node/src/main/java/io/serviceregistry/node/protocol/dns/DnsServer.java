@@ -13,7 +13,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.view.CatalogSource;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
@@ -52,7 +52,7 @@ public final class DnsServer implements ProtocolServer {
             ResponseMemoryPool budget,
             DnsConfig config,
             String ownHost,
-            DiscoveryOperations discovery,
+            CatalogSource catalog,
             CallMetricsRecorder calls,
             Clock clock,
             Random random,
@@ -63,7 +63,7 @@ public final class DnsServer implements ProtocolServer {
         this.handlerFactory = loop -> new DnsQueryHandler(
                 config,
                 new DnsZone(config, ownHost, random),
-                new DnsCatalogLookup(config, discovery, loop, background),
+                new DnsCatalogLookup(config, catalog, loop, background),
                 config.recursion().recursors().isEmpty()
                         ? UpstreamResolver.NONE
                         : new RecursorClient(config.recursion().recursors(), loop, queryIds, RecursorClient.TIMEOUT),

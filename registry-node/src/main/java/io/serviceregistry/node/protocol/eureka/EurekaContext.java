@@ -28,7 +28,7 @@ public record EurekaContext(
 
     /** Blocks for a linearizable view of the namespace, so that a partitioned leader never replicates stale data. */
     public NamespaceView view() {
-        return await(operations.pastChanges().namespace(CALLER, namespace, ReadParameters.LINEARIZABLE));
+        return await(operations.discovery().catalog().namespace(CALLER, namespace, ReadParameters.LINEARIZABLE));
     }
 
     public EurekaInstanceStore stored(EurekaInstance instance) {

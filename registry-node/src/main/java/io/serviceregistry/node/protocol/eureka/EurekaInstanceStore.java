@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * so each is a read followed by a conditional write, which is retried on a conflict. Non-blocking.
  */
 public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceKey key) {
-    static final ReadParameters LOCAL = new ReadParameters(ReadParameters.Level.LOCAL, 0, 0);
 
     /** Maximum number of attempts of a conditional write. Each conflict means that another write to the same instance succeeded. */
     private static final int MAX_ATTEMPTS = 8;
@@ -89,7 +88,7 @@ public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, In
             Predicate<Instance> canRenew, EurekaHeartbeatBatcher.RenewalPolicy policy, WriteStep fallback) {
         return operations
                 .discovery()
-                .findForRegistrant(caller, key, List.of(), LOCAL)
+                .findForRegistrant(caller, key, List.of(), ReadParameters.LOCAL)
                 .thenCompose(found -> found.map(InstanceView::instance)
                         .filter(canRenew)
                         .map(existing -> policy.renew(existing, () -> renew(existing))

@@ -11,6 +11,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.protocol.eureka.EurekaQuery.Kind;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
@@ -145,8 +146,9 @@ final class EurekaRoutes implements HttpRoutes {
                 : call.pathParameter("vip");
         EurekaQuery query = new EurekaQuery(kind, call.pathParameter("app"), name);
         return operations
-                .pastChanges()
-                .namespace(call.caller(), namespace, EurekaInstanceStore.LOCAL)
+                .discovery()
+                .catalog()
+                .namespace(call.caller(), namespace, ReadParameters.LOCAL)
                 .thenCompose(view -> fetches.respond(
                                 ctx, query, EurekaResponseFormat.accepted(call.headers()), call.acceptsGzip(), view)
                         .thenApply(response -> StalenessHeader.addTo(response, view.from())));

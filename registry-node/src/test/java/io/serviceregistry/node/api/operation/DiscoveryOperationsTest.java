@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.EmptyReason;
@@ -43,12 +44,14 @@ class DiscoveryOperationsTest {
     private final ManualReadiness readiness = new ManualReadiness();
     private final DiscoveryOperations discovery = new DiscoveryOperations(
             "local",
-            new ConsistentViewProvider(
-                    budget -> CompletableFuture.completedFuture(log.views().current()),
-                    log.views(),
-                    OptionalLong::empty,
-                    timer),
-            AuthFixtures.open(readiness));
+            CatalogSources.of(
+                    new ConsistentViewProvider(
+                            budget -> CompletableFuture.completedFuture(
+                                    log.views().current()),
+                            log.views(),
+                            OptionalLong::empty,
+                            timer),
+                    AuthFixtures.open(readiness)));
 
     @AfterEach
     void stop() {
@@ -252,8 +255,9 @@ class DiscoveryOperationsTest {
         CompletableFuture<CatalogView> barrier = new CompletableFuture<>();
         DiscoveryOperations waiting = new DiscoveryOperations(
                 "local",
-                new ConsistentViewProvider(budget -> barrier, log.views(), OptionalLong::empty, timer),
-                AuthFixtures.open(readiness));
+                CatalogSources.of(
+                        new ConsistentViewProvider(budget -> barrier, log.views(), OptionalLong::empty, timer),
+                        AuthFixtures.open(readiness)));
         CompletableFuture<ServiceResult> lookup =
                 waiting.discover(CALLER, query("payments", HealthFilter.ALL, "", ReadParameters.LINEARIZABLE));
 

@@ -52,7 +52,7 @@ class PageTokenCodecFuzzTest {
 
     @BeforeEach
     void populateRegistry() {
-        log.setListeners(changes -> hub.onChanges(List.of(changes)), hub::onRestore);
+        log.setListeners(changes -> hub.onChanges(List.of(changes), log.views().current()), hub::onReset);
         Stream.<Command>of(
                         new RaiseFeatureLevel(1, FeatureLevel.NEWEST),
                         Fixtures.register("payments/i-1"),

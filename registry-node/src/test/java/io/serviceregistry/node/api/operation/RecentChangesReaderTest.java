@@ -46,7 +46,7 @@ class RecentChangesReaderTest {
             hub.history());
 
     RecentChangesReaderTest() {
-        log.setListeners(changes -> hub.onChanges(List.of(changes)), hub::onRestore);
+        log.setListeners(changes -> hub.onChanges(List.of(changes), log.views().current()), hub::onReset);
         apply(Fixtures.register("payments/i-1"));
         apply(Fixtures.register("orders/i-1"));
         apply(Fixtures.override("payments/i-1", DeclaredStatus.DOWN));

@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
@@ -38,8 +39,9 @@ class RenewByKeyOperationTest {
     private final RenewByKeyOperation renewals = new RenewByKeyOperation(
             new DiscoveryOperations(
                     "local",
-                    new ConsistentViewProvider(budget -> barrier.get(), localViews, OptionalLong::empty, timer),
-                    admission),
+                    CatalogSources.of(
+                            new ConsistentViewProvider(budget -> barrier.get(), localViews, OptionalLong::empty, timer),
+                            admission)),
             new RegistrationOperations(
                     new ApiCommandSubmitter(
                             log,

@@ -2,18 +2,21 @@ package io.serviceregistry.node.protocol.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
-import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.view.CatalogSource;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.read.ReadBarrier;
@@ -26,6 +29,7 @@ import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +47,7 @@ final class DnsFixture implements CallMetricsRecorder {
     final ManualReadiness readiness = new ManualReadiness();
     final Queue<String> counted = new ConcurrentLinkedQueue<>();
     final DnsConfig config;
-    final DiscoveryOperations discovery;
+    final CatalogSource catalog;
     long ageMillis;
     InetAddress sender = InetAddress.getLoopbackAddress();
     UpstreamResolver upstream = UpstreamResolver.NONE;
@@ -51,6 +55,7 @@ final class DnsFixture implements CallMetricsRecorder {
 
     private final ManualClock clock = new ManualClock();
     private final ViewPublisher views = new ViewPublisher(new CatalogView(leader.image()), Runnable::run);
+    private final ChangeFeed feed = new ChangeFeed(views::current);
     private final DnsQueryHandler responder;
 
     DnsFixture(Map<String, String> variables) {
@@ -58,19 +63,19 @@ final class DnsFixture implements CallMetricsRecorder {
         ManualScheduler thread = new ManualScheduler(clock);
         ReadBarrier chosen = budget -> barrier.await(budget);
         config = node.dns();
-        discovery = new DiscoveryOperations(
-                "test",
+        catalog = CatalogSources.of(
                 new ConsistentViewProvider(chosen, views, () -> OptionalLong.of(ageMillis), thread),
                 new AdmissionControl(
                         readiness,
                         AuthFixtures.auth(AuthFixtures.OPEN, node.budget(), clock),
                         views,
                         chosen,
-                        (caller, action) -> {}));
+                        (caller, action) -> {}),
+                feed);
         responder = new DnsQueryHandler(
                 config,
                 new DnsZone(config, "10.9.9.9", new Random(1)),
-                new DnsCatalogLookup(config, discovery, thread, thread),
+                new DnsCatalogLookup(config, catalog, thread, thread),
                 query -> upstream.exchange(query),
                 this,
                 clock);
@@ -104,7 +109,13 @@ final class DnsFixture implements CallMetricsRecorder {
     }
 
     CatalogView catchUp() {
+        long missed = leader.revision() - views.current().image().revision();
         views.publish(new CatalogView(leader.image()));
+        if (missed == 1) {
+            feed.publish(List.of(new ChangeSet(leader.revision(), leader.timeMillis(), leader.lastChanges())));
+        } else if (missed > 1) {
+            feed.reset();
+        }
         return views.current();
     }
 
@@ -121,9 +132,7 @@ final class DnsFixture implements CallMetricsRecorder {
     }
 
     DnsClientCodec.Response awaitResponse(CompletableFuture<byte[]> response) {
-        if (!response.isDone()) {
-            clock.advance(ConsulNodeRecords.REBUILD_DELAY);
-        }
+        clock.advance(Duration.ZERO);
         assertThat(response).isCompleted();
         return DnsClientCodec.read(response.join());
     }

@@ -169,7 +169,7 @@ class DnsServerTest {
                 ResponseMemoryFixtures.ample(),
                 zone.config,
                 "n1",
-                zone.discovery,
+                zone.catalog,
                 zone,
                 clock,
                 new Random(1),

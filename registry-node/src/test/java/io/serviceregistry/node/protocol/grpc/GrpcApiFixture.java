@@ -19,6 +19,7 @@ import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.LocalCatalogSource;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -41,6 +42,7 @@ import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
@@ -151,7 +153,9 @@ public final class GrpcApiFixture implements AutoCloseable {
             onAdmission.accept(action);
         });
         barrier.complete(log.views().current());
-        log.setListeners(changes -> hub.onChanges(List.of(changes)), hub::onRestore);
+        ChangeFeed feed = new ChangeFeed(log.views()::current);
+        feed.subscribe(hub, Runnable::run);
+        log.setListeners(changes -> feed.publish(List.of(changes)), view -> feed.reset());
         ApiCommandSubmitter submissions = new ApiCommandSubmitter(
                 log, log.views(), new RequestIdGenerator("n1", new SplittableRandom(1), log.views()), admission);
         ConsistentViewProvider reads = new ConsistentViewProvider(this::await, log.views(), () -> ageMillis, timer);
@@ -167,7 +171,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 timer);
         useCases = new ApiOperations(
                 new RegistrationOperations(submissions, log, admission),
-                new DiscoveryOperations("local", reads, admission),
+                new DiscoveryOperations("local", new LocalCatalogSource(reads, admission, feed, hub)),
                 new WatchOperations("local", reads, admission, hub),
                 administration,
                 new StatusOverrideLister("local", reads, admission),

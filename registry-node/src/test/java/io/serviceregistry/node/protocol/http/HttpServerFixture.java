@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
@@ -92,12 +93,13 @@ public final class HttpServerFixture implements AutoCloseable {
     public DiscoveryOperations discovery() {
         return new DiscoveryOperations(
                 "local",
-                new ConsistentViewProvider(
-                        budget -> barrier.thenApply(first -> log.views().current()),
-                        log.views(),
-                        () -> OptionalLong.of(250),
-                        timer),
-                admission);
+                CatalogSources.of(
+                        new ConsistentViewProvider(
+                                budget -> barrier.thenApply(first -> log.views().current()),
+                                log.views(),
+                                () -> OptionalLong.of(250),
+                                timer),
+                        admission));
     }
 
     public NodeStatusReport status() {

@@ -267,7 +267,7 @@ class ProposerTest {
     @ValueSource(ints = {2, 10})
     void aSlowDiskDoesNotExpireARenewedLease(int fsyncSeconds) {
         LeaseExpirer expirer = new LeaseExpirer();
-        log.listen(expirer::changed);
+        log.listen(changes -> expirer.onChanges(List.of(changes), log.views().current()));
         proposer = proposer(ClusterSettings.DEFAULT, expirer);
         lead();
         log.apply(

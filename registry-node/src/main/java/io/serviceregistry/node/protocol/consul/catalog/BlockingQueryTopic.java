@@ -1,7 +1,5 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
-import io.serviceregistry.node.api.operation.CatalogReader;
-
 /**
  * The part of the catalog that a Consul query reads. It determines the query's {@code X-Consul-Index} and the changes that wake it.
  *
@@ -68,7 +66,7 @@ public record BlockingQueryTopic(Kind kind, String name) {
      */
     public long unchangedSince(ConsulCatalog catalog) {
         ConsulCatalog.ChangeRevisions revisions = catalog.changeRevisions();
-        long grantsRevision = CatalogReader.permissionsRevision(catalog.view());
+        long grantsRevision = catalog.view().permissionsRevision();
         return indexOf(
                 switch (kind) {
                     case SERVICE ->

@@ -1,7 +1,6 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.api.cluster.StateVersion;
-import io.serviceregistry.node.api.operation.CatalogReader;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -41,7 +40,7 @@ public record ConsulCatalog(
         long now = StateVersion.of(view).revision();
         ConsulCatalog catalog = new ConsulCatalog(
                 namespace, view, ConsulCatalogIndexes.EMPTY, new ChangeRevisions(now, now, now, TreePMap.empty()));
-        for (InstanceView instance : CatalogReader.instances(view, namespace).toList()) {
+        for (InstanceView instance : view.instances(namespace).toList()) {
             catalog = catalog.add(instance, 1, now);
         }
         return catalog;
@@ -72,7 +71,7 @@ public record ConsulCatalog(
 
     /** Returns the revision of the service's last change, or 0 if no service has exactly this name. */
     long modifiedRevision(String service) {
-        return CatalogReader.modifiedRevision(view, key(service));
+        return view.modifiedRevision(key(service));
     }
 
     /**
@@ -94,7 +93,7 @@ public record ConsulCatalog(
     }
 
     public Stream<InstanceView> instances() {
-        return CatalogReader.instances(view, namespace);
+        return view.instances(namespace);
     }
 
     Stream<ConsulInstance> ofService(String service) {

@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Updates the Consul catalog and wakes blocking queries when the node's state changes. Schedules nothing while idle, unless an instance has
+ * Wakes blocking queries and runs the TTL check timers as the Consul catalog changes. Schedules nothing while idle, unless an instance has
  * a check that {@link TtlCheckTimers} expire. Confined to the catalog's thread, except for {@link #onChange}.
  */
 public final class ConsulCatalogUpdater {
     private static final long TTL_TICK_MILLIS = 250;
 
     /**
-     * The pause after a catalog update, as a multiple of the update's duration. An update visits every distinct blocking query, so under
+     * The pause after an update of the blocking queries, as a multiple of its duration. An update visits every distinct query, so under
      * constant change the pause limits updates to a quarter of a core. A change that arrives after the pause is not delayed.
      */
     private static final int PAUSE_FACTOR = 3;
@@ -45,7 +45,7 @@ public final class ConsulCatalogUpdater {
         this.pauseUntilNanos = clock.monotonicNanos();
     }
 
-    /** Schedules a catalog update unless one is already pending. Never blocks or throws. */
+    /** Schedules an update of the blocking queries unless one is already pending. Never blocks or throws. */
     public void onChange() {
         if (updateScheduled.compareAndSet(false, true)) {
             schedule(this::update, pauseUntilNanos - clock.monotonicNanos());
@@ -55,7 +55,7 @@ public final class ConsulCatalogUpdater {
     private void update() {
         updateScheduled.set(false);
         long startNanos = clock.monotonicNanos();
-        catalogs.update(waiters);
+        catalogs.findCurrent().ifPresentOrElse(waiters::wake, waiters::wakeAll);
         long endNanos = clock.monotonicNanos();
         pauseUntilNanos = endNanos + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (endNanos - startNanos));
         if (!timersScheduled && hasTimers()) {

@@ -2,7 +2,6 @@ package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -29,27 +28,10 @@ public final class ConsulNodeOwnership {
     public static final Comparator<ConsulInstance> BY_TRUST =
             Comparator.comparing(ConsulInstance::isConsulRegistered).thenComparing(listing -> !listing.isGuest());
 
-    /**
-     * The node information stored with an instance that was registered through the Consul API.
-     *
-     * @param address the node's address; may be empty
-     * @param guest true if the registrant lacked the permission for the node's name
-     */
-    public record NodeClaim(String address, boolean guest) {}
-
     /** The state of a Consul node after {@code catalog/register}, and the other instances to which it must be written, in order. */
     public record NodeUpdate(ConsulInstanceData.Node node, List<ConsulInstance> instancesToUpdate) {}
 
     private ConsulNodeOwnership() {}
-
-    /** Returns the node information of an instance, or empty if the instance was registered through another protocol. */
-    public static Optional<NodeClaim> of(InstanceSpec spec) {
-        if (!spec.origin().protocol().equals(ConsulInstanceData.PROTOCOL)) {
-            return Optional.empty();
-        }
-        ConsulInstanceData.Node node = ConsulInstanceData.of(spec).node();
-        return Optional.of(new NodeClaim(node.address(), node.guest()));
-    }
 
     /** Returns true if the caller may use a Consul node name. A name that equals the caller's own address requires no permission. */
     public static boolean mayClaim(ConsulRequest call, AuthorizedCatalog authorized, String node) {

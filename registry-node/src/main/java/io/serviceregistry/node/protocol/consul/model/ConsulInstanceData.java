@@ -9,6 +9,7 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.protocol.common.ConsulOrigin;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
 import java.util.List;
@@ -30,7 +31,7 @@ public record ConsulInstanceData(
         Maintenance maintenance,
         boolean copied,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> extraMeta) {
-    public static final String PROTOCOL = "consul";
+    public static final String PROTOCOL = ConsulOrigin.PROTOCOL;
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

@@ -1,7 +1,6 @@
 package io.serviceregistry.node.protocol.consul.model;
 
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
-import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 
 /**
@@ -12,21 +11,6 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 public record ConsulWeights(int passing, int warning) {
     private static final int UNIT = InstanceSpec.DEFAULT_WEIGHT;
     private static final int MAX_CONSUL_WEIGHT = 65_535;
-
-    /**
-     * Returns the weight of an instance in registry units. While a check is in the warning state, the weight is scaled by the registered
-     * ratio of Consul's {@code Warning} to {@code Passing} weight, and may be 0.
-     */
-    public static int effectiveWeight(InstanceSpec spec) {
-        if (!spec.origin().protocol().equals(ConsulInstanceData.PROTOCOL)
-                || spec.checks().stream().noneMatch(check -> check.status() == CheckStatus.WARNING)) {
-            return spec.weight();
-        }
-        ConsulInstanceData.Service given = ConsulInstanceData.of(spec).service();
-        return given.warning() == 0
-                ? 0
-                : (int) InstanceSanitizer.weight((long) spec.weight() * given.warning() / given.passing());
-    }
 
     static long toRegistry(long passing) {
         return InstanceSanitizer.weight(passing * UNIT);

@@ -1,14 +1,13 @@
-package io.serviceregistry.node.watch;
+package io.serviceregistry.node.feed;
 
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Read-only access to the recent changes that are retained for watches. Thread-safe. */
-public final class WatchHistory {
+/** Read-only access to the recent changes in a {@link ChangeLog}. Thread-safe. */
+public final class ChangeHistory {
     /** Number of revisions read from the change log at a time. Appends are blocked during each read. */
     private static final int BLOCK_SIZE = 256;
 
@@ -30,16 +29,8 @@ public final class WatchHistory {
 
     private final ChangeLog log;
 
-    WatchHistory(ChangeLog log) {
+    public ChangeHistory(ChangeLog log) {
         this.log = log;
-    }
-
-    /**
-     * Returns the change sets after {@code afterRevision} up to {@code toRevision}, in order, or empty if the first is no longer retained.
-     * The newest ones are missing if they have not been appended yet.
-     */
-    public Optional<List<ChangeSet>> findBetween(long afterRevision, long toRevision) {
-        return log.from(afterRevision + 1, (int) Math.min(Integer.MAX_VALUE, toRevision - afterRevision));
     }
 
     /**

@@ -1,6 +1,5 @@
-package io.serviceregistry.node.watch;
+package io.serviceregistry.node.feed;
 
-import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe; one thread appends.
  */
-final class ChangeLog {
+public final class ChangeLog {
     private record SizedChangeSet(ChangeSet changes, long bytes) {}
 
     private final int maxChanges;
@@ -26,20 +25,20 @@ final class ChangeLog {
     private long bytes;
 
     /** Creates an empty change log at revision 0. */
-    ChangeLog(int maxChanges, long maxBytes) {
+    public ChangeLog(int maxChanges, long maxBytes) {
         this.maxChanges = maxChanges;
         this.maxBytes = maxBytes;
     }
 
     /** Appends the change set of the revision after {@link #last}, and evicts the oldest ones beyond the limits. */
-    synchronized void append(ChangeSet next) {
+    public synchronized void append(ChangeSet next) {
         if (next.revision() != last + 1) {
             throw new IllegalArgumentException("revision " + next.revision() + " (expected: " + (last + 1) + ')');
         }
         if (count == ring.length) {
             grow();
         }
-        SizedChangeSet entry = new SizedChangeSet(next, bytes(next));
+        SizedChangeSet entry = new SizedChangeSet(next, InstanceSizeEstimator.of(next));
         last = next.revision();
         ring[slot(last)] = entry;
         count++;
@@ -51,7 +50,7 @@ final class ChangeLog {
     }
 
     /** Discards all change sets. The next one appended must directly follow {@code revision}. */
-    synchronized void reset(long revision) {
+    public synchronized void reset(long revision) {
         while (count > 0) {
             dropOldest();
         }
@@ -59,17 +58,17 @@ final class ChangeLog {
     }
 
     /** Returns the revision of the newest change set or, if the log is empty, the revision of the last reset. */
-    synchronized long last() {
+    public synchronized long last() {
         return last;
     }
 
     /** Returns the oldest retained revision or, if the log is empty, the next revision to be appended. */
-    synchronized long first() {
+    public synchronized long first() {
         return last - count + 1;
     }
 
     /** Returns up to {@code limit} change sets starting at {@code revision}, or empty if that revision is no longer retained. */
-    synchronized Optional<List<ChangeSet>> from(long revision, int limit) {
+    public synchronized Optional<List<ChangeSet>> from(long revision, int limit) {
         if (revision < first()) {
             return Optional.empty();
         }
@@ -110,13 +109,5 @@ final class ChangeLog {
     /** Returns the number of changes to count against the limit. A permission change affects no instance, but counts as one. */
     private static int size(ChangeSet set) {
         return Math.max(1, set.changes().size());
-    }
-
-    private static long bytes(ChangeSet set) {
-        long bytes = 0;
-        for (InstanceChange change : set.changes()) {
-            bytes += InstanceSizeEstimator.of(change.before()) + InstanceSizeEstimator.of(change.after());
-        }
-        return bytes;
     }
 }

@@ -1,47 +1,36 @@
-package io.serviceregistry.node.watch;
+package io.serviceregistry.node.feed;
 
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.change.ChangeSet;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the size of instances without encoding them, to bound the change log and the size of watch messages. */
-final class InstanceSizeEstimator {
+/** Estimates the size of instances without encoding them, to bound the change log, the queues of subscribers and the size of watch messages. */
+public final class InstanceSizeEstimator {
     /** Fixed overhead of an instance: its key, numeric fields and object headers. */
-    private static final int FIXED_BYTES = 300;
+    public static final int FIXED_BYTES = 300;
 
     /** Size of the numeric fields of a probe, with the maximum number of expected status codes. */
     private static final int PROBE_BYTES = 100;
 
     private InstanceSizeEstimator() {}
 
-    /** Returns the estimated encoded size of a watch message, in bytes. */
-    static long of(WatchMessage content, WatchFilter filter) {
-        if (content instanceof WatchMessage.Snapshot snapshot) {
-            return snapshot.instances().stream()
-                    .mapToLong(InstanceSizeEstimator::of)
-                    .sum();
+    /** Returns the estimated size of a change set in bytes. One without instance changes counts as much as a small instance. */
+    static long of(ChangeSet set) {
+        long bytes = 0;
+        for (InstanceChange change : set.changes()) {
+            bytes += of(change.before()) + of(change.after());
         }
-        if (content instanceof WatchMessage.Changes changes) {
-            return changes.events().stream()
-                    .mapToLong(InstanceSizeEstimator::ofEvent)
-                    .sum();
-        }
-        return content instanceof WatchMessage.Synced
-                ? (long) FIXED_BYTES * filter.services().size()
-                : 0;
-    }
-
-    /** Returns the estimated size of an event in bytes. An event without an instance still carries the key. */
-    static int ofEvent(WatchEvent event) {
-        return Math.max(FIXED_BYTES, of(event.instance()));
+        return Math.max(FIXED_BYTES, bytes);
     }
 
     /** Returns the estimated size of an instance in bytes: the length of its strings plus a fixed overhead. */
-    static int of(@Nullable InstanceView view) {
+    public static int of(@Nullable InstanceView view) {
         if (view == null) {
             return 0;
         }
