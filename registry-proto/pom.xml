@@ -12,7 +12,7 @@
 
   <artifactId>registry-proto</artifactId>
   <name>Service registry: schemas</name>
-  <description>Public, peer and log schemas and the code generated from them; no logic.</description>
+  <description>Public, peer and log schemas and the code generated from them, and internal code that the node and the client share.</description>
 
   <properties>
     <java.module.name>io.serviceregistry.proto</java.module.name>
@@ -121,7 +121,7 @@
   </build>
 
   <profiles>
-    <!-- All code here is generated: the lint build reuses the classes of the normal build and checks none of them. -->
+    <!-- Nearly all code here is generated: the lint build reuses the classes of the normal build and checks only the format. -->
     <profile>
       <id>lint</id>
       <activation>

@@ -122,7 +122,8 @@ class ArchitectureTest {
             .because("a class is named after what it is");
 
     private static boolean isInternal(JavaClass type) {
-        return type.getBaseComponentType().getPackageName().startsWith(INTERNAL);
+        String name = type.getBaseComponentType().getPackageName();
+        return name.startsWith(INTERNAL) || name.startsWith("io.serviceregistry.internal");
     }
 
     private static boolean isPublicApi(JavaCodeUnit unit) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.certs;
 
+import io.serviceregistry.internal.Certificates;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -136,7 +137,7 @@ final class CertificateIssuer {
         Signature signature = Signature.getInstance(SIGNATURE);
         signature.initSign(key);
         signature.update(body);
-        return PemCodec.certificate(DerEncoder.sequence(body, ECDSA_WITH_SHA256, DerEncoder.bits(signature.sign())));
+        return Certificates.parse(DerEncoder.sequence(body, ECDSA_WITH_SHA256, DerEncoder.bits(signature.sign())));
     }
 
     private static byte[] validity(Instant now, Instant end) {

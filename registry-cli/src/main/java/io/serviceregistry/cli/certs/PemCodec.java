@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.certs;
 
-import java.io.ByteArrayInputStream;
+import io.serviceregistry.internal.Certificates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,7 +9,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
@@ -38,7 +37,7 @@ final class PemCodec {
         try {
             List<X509Certificate> certificates = new ArrayList<>();
             for (byte[] block : blocks(file, CERTIFICATE)) {
-                certificates.add(certificate(block));
+                certificates.add(Certificates.parse(block));
             }
             return certificates;
         } catch (CertificateException | IllegalArgumentException e) {
@@ -53,11 +52,6 @@ final class PemCodec {
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new CertsException(file + " is not a key created by 'certs init'", e);
         }
-    }
-
-    static X509Certificate certificate(byte[] der) throws CertificateException {
-        return (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
     }
 
     private static byte[] block(String label, byte[] der) {

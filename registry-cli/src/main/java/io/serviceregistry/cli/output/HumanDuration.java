@@ -1,29 +1,18 @@
 package io.serviceregistry.cli.output;
 
+import io.serviceregistry.internal.DurationSyntax;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Parses and formats human-readable durations such as {@code 300s}, {@code 1h30m} and {@code 250ms}. */
 public final class HumanDuration {
-    private static final Pattern FORM = Pattern.compile(
-            "(?:(\\d{1,10}) ?d)? ?(?:(\\d{1,10}) ?h)? ?(?:(\\d{1,10}) ?m(?:in)?)? ?"
-                    + "(?:(\\d{1,10}) ?s(?:ec)?)? ?(?:(\\d{1,10}) ?ms)?",
-            Pattern.CASE_INSENSITIVE);
-    private static final List<Duration> UNITS = List.of(
-            Duration.ofDays(1),
-            Duration.ofHours(1),
-            Duration.ofMinutes(1),
-            Duration.ofSeconds(1),
-            Duration.ofMillis(1));
+
     private static final Duration TENTHS_BELOW = Duration.ofSeconds(10); // tenths matter for short leases
 
     private HumanDuration() {}
 
     /**
-     * Parses a duration with the same syntax as the node configuration. Both parsers are tested against the same table.
+     * Parses a duration with the same syntax as the node configuration.
      *
      * @throws IllegalArgumentException if the text is not a valid duration
      */
@@ -32,17 +21,9 @@ public final class HumanDuration {
             throw new IllegalArgumentException("'" + text + "' is a duration without its unit (expected: such as "
                     + text + "ms or " + text + "s)");
         }
-        Matcher form = FORM.matcher(text);
-        if (text.isBlank() || !form.matches()) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not a duration (expected: such as 500ms, 15s, 5m, 1h30m, 7d)");
-        }
-        Duration sum = Duration.ZERO;
-        for (int i = 0; i < UNITS.size(); i++) {
-            String number = form.group(i + 1);
-            sum = number == null ? sum : sum.plus(UNITS.get(i).multipliedBy(Long.parseLong(number)));
-        }
-        return sum;
+        return DurationSyntax.parse(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text + "' is not a duration (expected: such as 500ms, 15s, 5m, 1h30m, 7d)"));
     }
 
     /** Formats a duration, truncated to at most two units: {@code 2d3h}, {@code 1h5m}, {@code 4m59s}, {@code 4.3s}, {@code 320ms}. */

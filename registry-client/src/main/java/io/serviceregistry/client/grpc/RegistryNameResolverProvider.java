@@ -3,7 +3,7 @@ package io.serviceregistry.client.grpc;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.internal.channel.LastKnownHostResolver;
+import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.Objects;

@@ -13,6 +13,7 @@ import io.grpc.stub.StreamObserver;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
@@ -62,7 +63,8 @@ final class PeerChannel {
 
     @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
     PeerChannel(String nodeId, HostPort address, NodeTls tls, Clock clock, Duration connectTimeout) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(PeerNameResolver.TARGET);
+        var destination = new HostNameResolver.Destination(address.host(), address.port(), "peer", false);
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(HostNameResolver.target(destination));
         this.dialsTls = tls.mode().dialsTls();
         if (dialsTls) {
             builder.sslContext(ReloadingSslContext.toNodes(tls)).overrideAuthority(nodeId);
@@ -70,7 +72,7 @@ final class PeerChannel {
             builder.usePlaintext();
         }
         EventLoop loop = GrpcTransport.FOR_PEERS.nextLoop();
-        this.channel = builder.nameResolverFactory(PeerNameResolver.of(address))
+        this.channel = builder.nameResolverFactory(HostNameResolver.of(destination, HostPort.HOSTS))
                 .eventLoopGroup(loop)
                 .channelType(NioSocketChannel.class)
                 .intercept(RecipientInterceptor.addressedTo(nodeId))

@@ -7,6 +7,7 @@ import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
+import io.serviceregistry.internal.HostNameResolver;
 import io.serviceregistry.node.config.value.HostPort;
 import java.net.URI;
 import java.util.ArrayDeque;
@@ -28,8 +29,9 @@ class PeerNameResolverTest {
     @Test
     void threadExhaustionIsReportedAsAFailedLookup() {
         isOutOfThreads = true;
-        NameResolver resolver = PeerNameResolver.of(new HostPort("127.0.1.7", 7701))
-                .newNameResolver(URI.create(PeerNameResolver.TARGET), args());
+        var destination = new HostNameResolver.Destination("127.0.1.7", 7701, "peer", false);
+        NameResolver resolver = HostNameResolver.of(destination, HostPort.HOSTS)
+                .newNameResolver(URI.create(HostNameResolver.target(destination)), args());
         channel.execute(() -> resolver.start(new Listener()));
         assertThat(results)
                 .singleElement()

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.channel;
 
 import io.netty.util.NetUtil;
+import io.serviceregistry.internal.HostNameResolver;
 import java.net.InetAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,6 +37,10 @@ public record NodeAddress(String host, int port) {
     /** Returns the HTTP/2 authority. It omits the IPv6 zone id, which is meaningful only locally (RFC 6874, section 4). */
     String authority() {
         return new NodeAddress(hostWithoutZone(), port).toString();
+    }
+
+    HostNameResolver.Destination destination() {
+        return new HostNameResolver.Destination(host, port, authority(), true);
     }
 
     /** Returns the host as it appears in a certificate: without an IPv6 zone id or a trailing dot. */

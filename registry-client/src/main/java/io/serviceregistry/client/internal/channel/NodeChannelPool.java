@@ -14,6 +14,8 @@ import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.NodeTransport;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import io.serviceregistry.client.internal.tls.TlsErrorInterceptor;
+import io.serviceregistry.internal.HostNameResolver;
+import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashSet;
@@ -191,7 +193,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
     @SuppressWarnings("deprecation") // gRPC has no other way to set a resolver per channel
     private ManagedChannel open(String address) {
         NodeAddress node = NodeAddress.of(address);
-        NettyChannelBuilder channel = NettyChannelBuilder.forTarget(NodeNameResolver.target(node));
+        NettyChannelBuilder channel = NettyChannelBuilder.forTarget(HostNameResolver.target(node.destination()));
         if (tls == null) {
             channel.usePlaintext();
         } else {
@@ -200,7 +202,7 @@ public final class NodeChannelPool implements NodeTransport, AutoCloseable {
         if (token != null) {
             channel.intercept(token.interceptorFor(node));
         }
-        return channel.nameResolverFactory(names.wrap(NodeNameResolver.of(node, hosts), node))
+        return channel.nameResolverFactory(names.wrap(HostNameResolver.of(node.destination(), hosts), node))
                 .executor(executor)
                 .intercept(
                         new RootContextInterceptor(), new TlsErrorInterceptor(address, tls != null, loggedTlsFailures))

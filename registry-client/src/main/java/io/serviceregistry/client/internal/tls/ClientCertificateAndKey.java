@@ -1,5 +1,7 @@
 package io.serviceregistry.client.internal.tls;
 
+import io.serviceregistry.internal.Certificates;
+import io.serviceregistry.internal.PrivateKeyParser;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -19,13 +21,13 @@ record ClientCertificateAndKey(List<X509Certificate> chain, PrivateKey key) {
     /** Reads both files, and throws IllegalArgumentException if they are unusable. A node would abort the handshake without a reason. */
     static ClientCertificateAndKey read(Path certificate, Path key) {
         CredentialFile file = new CredentialFile("TLS certificate", certificate, "a valid certificate in PEM");
-        List<X509Certificate> chain = ClientCertificateChain.leafFirst(PemCertificateReader.read(file));
+        List<X509Certificate> chain = Certificates.leafFirst(PemCertificateReader.read(file));
         X509Certificate leaf = chain.get(0);
         if (leaf.getNotAfter().toInstant().isBefore(Instant.now())) {
             throw file.invalid("expired at " + leaf.getNotAfter().toInstant());
         }
-        ClientCertificateChain.findUnsupportedKey(leaf).ifPresent(unsupported -> {
-            throw new CredentialFile(file.role(), certificate, ClientCertificateChain.SUPPORTED_KEYS)
+        Certificates.findUnsupportedKey(leaf).ifPresent(unsupported -> {
+            throw new CredentialFile(file.role(), certificate, Certificates.SUPPORTED_KEYS)
                     .invalid("has " + unsupported);
         });
         return new ClientCertificateAndKey(chain, readPrivateKey(leaf.getPublicKey(), key));
@@ -38,9 +40,9 @@ record ClientCertificateAndKey(List<X509Certificate> chain, PrivateKey key) {
             throw file.invalid("contains no key, or an encrypted one");
         }
         try {
-            byte[] bytes = Base64.getMimeDecoder().decode(PemCertificateReader.base64(block.group(2)));
-            return ClientKeyParser.parseMatching(
-                    block.group(1) == null ? bytes : ClientKeyParser.toPkcs8(bytes, certified), certified);
+            byte[] bytes = Base64.getMimeDecoder().decode(Certificates.base64(block.group(2)));
+            return PrivateKeyParser.parseMatching(
+                    block.group(1) == null ? bytes : PrivateKeyParser.toPkcs8(bytes, certified), certified);
         } catch (GeneralSecurityException | RuntimeException e) {
             throw file.invalid("is damaged, or does not match the certificate");
         }

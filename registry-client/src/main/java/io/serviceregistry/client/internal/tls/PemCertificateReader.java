@@ -1,9 +1,8 @@
 package io.serviceregistry.client.internal.tls;
 
-import java.io.ByteArrayInputStream;
+import io.serviceregistry.internal.Certificates;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -15,10 +14,6 @@ import java.util.regex.Pattern;
 final class PemCertificateReader {
     /** Matches the start of a PEM certificate. The trust settings that OpenSSL appends to a TRUSTED CERTIFICATE are ignored. */
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ((?:TRUSTED |X509 )?CERTIFICATE)-----");
-
-    /** Matches whitespace, no-break spaces in UTF-8 or Latin-1, and escaped line breaks from JSON or an environment variable. */
-    private static final Pattern NOT_BASE64 =
-            Pattern.compile("\\s|\\xC2?\\xA0|\\xE2[\\x80\\x81][\\x80-\\xBF]|\\\\[rn]");
 
     private PemCertificateReader() {}
 
@@ -41,7 +36,8 @@ final class PemCertificateReader {
                 throw file.invalid("ends within a certificate");
             }
             try {
-                roots.add(certificate(text.substring(begin.end(), end)));
+                String body = Certificates.base64(text.substring(begin.end(), end));
+                roots.add(Certificates.parse(Base64.getDecoder().decode(body)));
             } catch (CertificateException | IllegalArgumentException e) {
                 throw file.invalid("is damaged in certificate " + (roots.size() + 1));
             }
@@ -51,16 +47,5 @@ final class PemCertificateReader {
                     text.contains("PRIVATE KEY-----") ? "contains a private key" : "contains no certificate");
         }
         return List.copyOf(roots);
-    }
-
-    /** Returns the body of a PEM block without whitespace and escaped line breaks. */
-    static String base64(String body) {
-        return NOT_BASE64.matcher(body).replaceAll("");
-    }
-
-    private static X509Certificate certificate(String body) throws CertificateException {
-        byte[] encoded = Base64.getDecoder().decode(base64(body));
-        return (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
     }
 }

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.serviceregistry.client.testkit.ScriptedNode;
+import io.serviceregistry.internal.HostNameResolver;
+import io.serviceregistry.internal.LastKnownHostResolver;
 import io.serviceregistry.node.testkit.DisconnectingServer;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
@@ -129,9 +131,9 @@ class NodeChannelPoolTest {
     void channelSurvivesAFailureToCreateAThread() {
         AtomicInteger failuresLeft = new AtomicInteger(1);
         NodeAddress address = NodeAddress.of("registry_n1:" + port);
-        ManagedChannel channel = NettyChannelBuilder.forTarget(NodeNameResolver.target(address))
-                .nameResolverFactory(
-                        NodeNameResolver.of(address, new LastKnownHostResolver(requested -> loopbackIf(true))))
+        ManagedChannel channel = NettyChannelBuilder.forTarget(HostNameResolver.target(address.destination()))
+                .nameResolverFactory(HostNameResolver.of(
+                        address.destination(), new LastKnownHostResolver(requested -> loopbackIf(true))))
                 .offloadExecutor(task -> {
                     if (failuresLeft.getAndDecrement() > 0) {
                         throw new OutOfMemoryError("unable to create native thread");

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.config.value;
 
+import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -18,7 +19,7 @@ public record HostPort(String host, int port) {
     public static final String SYNTAX = "host:port with a port of 1..65535, such as 10.0.0.7:7401 or [::1]:7401";
 
     /** Shared by the whole process, like the JVM's own DNS cache. */
-    private static final FallbackHostResolver HOSTS = new FallbackHostResolver(InetAddress::getAllByName);
+    public static final LastKnownHostResolver HOSTS = new LastKnownHostResolver(InetAddress::getAllByName);
 
     private static final Pattern PATTERN =
             Pattern.compile("(?:\\[([0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?)]|([A-Za-z0-9._-]+)):([0-9]{1,5})");
@@ -53,8 +54,7 @@ public record HostPort(String host, int port) {
 
     /** Returns the last successfully resolved addresses, or an empty list if the host was never resolved. */
     public List<InetSocketAddress> lastResolved() {
-        InetAddress[] last = HOSTS.lastResolved(host);
-        return last == null ? List.of() : withPort(last);
+        return withPort(HOSTS.last(host));
     }
 
     private List<InetSocketAddress> withPort(InetAddress[] addresses) {

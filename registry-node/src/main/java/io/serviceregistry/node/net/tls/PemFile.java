@@ -1,7 +1,8 @@
 package io.serviceregistry.node.net.tls;
 
+import io.serviceregistry.internal.Certificates;
+import io.serviceregistry.internal.PrivateKeyParser;
 import io.serviceregistry.node.config.section.TlsConfig;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -29,13 +29,6 @@ import java.util.regex.Pattern;
  */
 record PemFile(String key, Path path, String text) {
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]{1,40})-----");
-
-    /**
-     * Matches the characters to strip from Base64 text: whitespace, no-break spaces in UTF-8 or Latin-1, and escaped line breaks left by
-     * JSON or an environment variable.
-     */
-    private static final Pattern NOT_BASE64 =
-            Pattern.compile("\\s|\\xC2?\\xA0|\\xE2[\\x80\\x81][\\x80-\\xBF]|\\\\[rn]");
 
     private static final int MAX_BYTES = 4 << 20; // all public root certificates together take 250 KB
     private static final int DER_SEQUENCE = 0x30;
@@ -66,8 +59,7 @@ record PemFile(String key, Path path, String text) {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks("CERTIFICATE")) {
             try {
-                certificates.add((X509Certificate) CertificateFactory.getInstance("X.509")
-                        .generateCertificate(new ByteArrayInputStream(block.bytes())));
+                certificates.add(Certificates.parse(block.bytes()));
             } catch (CertificateException | RuntimeException e) {
                 throw unusable("has a malformed certificate at position " + (certificates.size() + 1));
             }
@@ -125,7 +117,7 @@ record PemFile(String key, Path path, String text) {
 
     private record Block(String label, String body) {
         byte[] bytes() {
-            return Base64.getDecoder().decode(NOT_BASE64.matcher(body).replaceAll(""));
+            return Base64.getDecoder().decode(Certificates.base64(body));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.tls;
 
+import io.serviceregistry.internal.Certificates;
 import io.serviceregistry.node.config.section.TlsConfig;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -41,10 +42,9 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
             throw cert.unusable("is issued for " + NodeCertificateNames.describe(chain[0])
                     + " (expected: exactly one URI, " + names.uriOf(nodeId) + ", in the first certificate)");
         }
-        Optional<String> unsupported = NodeCertificateChain.findUnsupportedKey(chain[0]);
+        Optional<String> unsupported = Certificates.findUnsupportedKey(chain[0]);
         if (unsupported.isPresent()) {
-            throw cert.unusable(
-                    "has " + unsupported.get() + " (expected: " + NodeCertificateChain.SUPPORTED_KEYS + ')');
+            throw cert.unusable("has " + unsupported.get() + " (expected: " + Certificates.SUPPORTED_KEYS + ')');
         }
         for (X509Certificate each : chain) {
             try {
@@ -83,7 +83,7 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
     }
 
     private X509Certificate[] chain() throws InvalidTlsFileException {
-        return NodeCertificateChain.leafFirst(cert.certificates()).toArray(X509Certificate[]::new);
+        return Certificates.leafFirst(cert.certificates()).toArray(X509Certificate[]::new);
     }
 
     private static SSLContext context(KeyManagerFactory keys, TrustManager trust) throws GeneralSecurityException {

@@ -1,7 +1,10 @@
-package io.serviceregistry.node.net.tls;
+package io.serviceregistry.internal;
 
+import java.io.ByteArrayInputStream;
 import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECGenParameterSpec;
@@ -10,21 +13,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Orders and checks the certificates of a PEM file for TLS. The client library has a copy of this class, because the two modules share only
- * schemas.
- */
-final class NodeCertificateChain {
-    static final String SUPPORTED_KEYS = "a certificate with an RSA, Ed25519, or EC (P-256, P-384 or P-521) key";
+/** Decodes, orders and checks the X.509 certificates of a PEM file. */
+public final class Certificates {
+    public static final String SUPPORTED_KEYS = "a certificate with an RSA, Ed25519, or EC (P-256, P-384 or P-521) key";
 
     private static final Set<String> ALGORITHMS = Set.of("RSA", "EdDSA", "Ed25519", "Ed448");
 
-    private NodeCertificateChain() {}
+    /**
+     * Matches the characters to strip from Base64 text: whitespace, no-break spaces in UTF-8 or Latin-1, and escaped line breaks left by
+     * JSON or an environment variable.
+     */
+    private static final Pattern NOT_BASE64 =
+            Pattern.compile("\\s|\\xC2?\\xA0|\\xE2[\\x80\\x81][\\x80-\\xBF]|\\\\[rn]");
+
+    private Certificates() {}
+
+    /** Returns the body of a PEM block without whitespace and escaped line breaks. */
+    public static String base64(String body) {
+        return NOT_BASE64.matcher(body).replaceAll("");
+    }
+
+    /** Parses a DER-encoded certificate. */
+    public static X509Certificate parse(byte[] der) throws CertificateException {
+        return (X509Certificate)
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+    }
 
     /** Reorders a chain that starts with a CA: first the leaf, then each issuer, then any others. */
-    static List<X509Certificate> leafFirst(List<X509Certificate> certificates) {
+    public static List<X509Certificate> leafFirst(List<X509Certificate> certificates) {
         List<X509Certificate> rest = new ArrayList<>(certificates);
         List<X509Certificate> chain = new ArrayList<>();
         Optional<X509Certificate> next = rest.stream()
@@ -42,7 +61,7 @@ final class NodeCertificateChain {
     }
 
     /** Returns a description of the certificate's key if its type is not supported, and otherwise empty. */
-    static Optional<String> findUnsupportedKey(X509Certificate certificate) {
+    public static Optional<String> findUnsupportedKey(X509Certificate certificate) {
         if (certificate.getPublicKey() instanceof ECPublicKey key) {
             return Stream.of("secp256r1", "secp384r1", "secp521r1").anyMatch(curve -> isOn(key, curve))
                     ? Optional.empty()

@@ -1,10 +1,9 @@
-package io.serviceregistry.client.internal.channel;
+package io.serviceregistry.internal;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves host names, and falls back to the last known addresses if a lookup fails. A gRPC channel that is notified of a resolution
@@ -40,16 +39,16 @@ public final class LastKnownHostResolver {
             return now;
         } catch (UnknownHostException | RuntimeException | Error e) {
             InetAddress[] last = last(host);
-            if (last == null) {
+            if (last.length == 0) {
                 throw e;
             }
             return last;
         }
     }
 
-    /** Returns the last known addresses of a host, or null if none are cached. */
-    synchronized InetAddress @Nullable [] last(String host) {
-        return lastKnown.get(host);
+    /** Returns the last known addresses of a host, or an empty array if none are cached. */
+    public synchronized InetAddress[] last(String host) {
+        return lastKnown.getOrDefault(host, new InetAddress[0]);
     }
 
     private synchronized void remember(String host, InetAddress[] addresses) {

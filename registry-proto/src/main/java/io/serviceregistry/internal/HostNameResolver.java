@@ -1,4 +1,4 @@
-package io.serviceregistry.client.internal.channel;
+package io.serviceregistry.internal;
 
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
@@ -12,9 +12,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the host of one node for its channel. gRPC's own resolver rejects host names that {@link URI} considers invalid, even if the
@@ -24,18 +24,30 @@ import org.jspecify.annotations.Nullable;
  * while resolution fails. Except for {@link #lookUp}, all methods run in the channel's synchronization context, where an exception would
  * permanently break the channel.
  */
-final class NodeNameResolver extends NameResolver {
-
+public final class HostNameResolver extends NameResolver {
     private static final String SCHEME = "node";
 
-    private final NodeAddress node;
+    /**
+     * The node that a channel connects to.
+     *
+     * @param authority the HTTP/2 authority of the channel
+     * @param mayUseProxy whether the JVM's proxy settings apply
+     */
+    public record Destination(String host, int port, String authority, boolean mayUseProxy) {
+        @Override
+        public String toString() {
+            return (host.indexOf(':') < 0 ? host : '[' + host + ']') + ':' + port;
+        }
+    }
+
+    private final Destination node;
     private final LastKnownHostResolver hosts;
     private final Args args;
     private final SynchronizationContext syncContext;
-    private @Nullable Listener2 listener;
+    private Optional<Listener2> listener = Optional.empty();
     private boolean resolving;
 
-    private NodeNameResolver(NodeAddress node, LastKnownHostResolver hosts, Args args) {
+    private HostNameResolver(Destination node, LastKnownHostResolver hosts, Args args) {
         this.node = node;
         this.hosts = hosts;
         this.args = args;
@@ -43,7 +55,7 @@ final class NodeNameResolver extends NameResolver {
     }
 
     /** Returns the gRPC target of a node. gRPC uses it only to select the resolver and to name the channel. */
-    static String target(NodeAddress node) {
+    public static String target(Destination node) {
         try {
             return new URI(SCHEME, "", "/" + node, null).toASCIIString();
         } catch (URISyntaxException e) {
@@ -52,11 +64,11 @@ final class NodeNameResolver extends NameResolver {
     }
 
     /** Returns the resolver factory for a channel to a node. */
-    static NameResolver.Factory of(NodeAddress node, LastKnownHostResolver hosts) {
+    public static NameResolver.Factory of(Destination node, LastKnownHostResolver hosts) {
         return new NameResolver.Factory() {
             @Override
             public NameResolver newNameResolver(URI target, Args args) {
-                return new NodeNameResolver(node, hosts, args);
+                return new HostNameResolver(node, hosts, args);
             }
 
             @Override
@@ -73,14 +85,14 @@ final class NodeNameResolver extends NameResolver {
 
     @Override
     public void start(Listener2 channel) {
-        listener = channel;
+        listener = Optional.of(channel);
         refresh();
     }
 
     @Override
     public void refresh() {
         Executor mayBlock = args.getOffloadExecutor();
-        if (listener != null && !resolving && mayBlock != null) {
+        if (listener.isPresent() && !resolving && mayBlock != null) {
             resolving = true;
             try {
                 mayBlock.execute(() -> {
@@ -96,21 +108,19 @@ final class NodeNameResolver extends NameResolver {
 
     @Override
     public void shutdown() {
-        listener = null;
+        listener = Optional.empty();
     }
 
     private void publish(StatusOr<List<EquivalentAddressGroup>> found) {
         resolving = false;
-        if (listener != null) {
-            listener.onResult2(
-                    ResolutionResult.newBuilder().setAddressesOrError(found).build());
-        }
+        listener.ifPresent(channel -> channel.onResult2(
+                ResolutionResult.newBuilder().setAddressesOrError(found).build()));
     }
 
     private StatusOr<List<EquivalentAddressGroup>> lookUp() {
         try {
             // Check for a proxy first, as gRPC's resolver does: only the proxy may be able to resolve the name.
-            ProxiedSocketAddress proxied = mayHaveProxy()
+            ProxiedSocketAddress proxied = node.mayUseProxy() && mayHaveProxy()
                     ? args.getProxyDetector().proxyFor(InetSocketAddress.createUnresolved(node.host(), node.port()))
                     : null;
             return StatusOr.fromValue(
@@ -124,7 +134,7 @@ final class NodeNameResolver extends NameResolver {
 
     private StatusOr<List<EquivalentAddressGroup>> lastFound(Throwable failure) {
         InetAddress[] last = hosts.last(node.host());
-        return last == null ? unavailable(failure) : StatusOr.fromValue(toAddressGroups(last));
+        return last.length == 0 ? unavailable(failure) : StatusOr.fromValue(toAddressGroups(last));
     }
 
     private StatusOr<List<EquivalentAddressGroup>> unavailable(Throwable cause) {

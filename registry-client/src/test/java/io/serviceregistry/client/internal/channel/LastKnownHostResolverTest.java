@@ -1,17 +1,18 @@
-package io.serviceregistry.node.config.value;
+package io.serviceregistry.client.internal.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.serviceregistry.internal.LastKnownHostResolver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class FallbackHostResolverTest {
+class LastKnownHostResolverTest {
     private final Map<String, InetAddress> names = new HashMap<>();
-    private final FallbackHostResolver hosts = new FallbackHostResolver(this::lookUp);
+    private final LastKnownHostResolver hosts = new LastKnownHostResolver(this::lookUp);
 
     @Test
     void returnsTheLastResultWhileLookupsFail() throws UnknownHostException {
@@ -25,7 +26,7 @@ class FallbackHostResolverTest {
 
     @Test
     void failsForAHostThatWasNeverResolved() {
-        assertThat(hosts.lastResolved("n1")).isNull();
+        assertThat(hosts.last("n1")).isEmpty();
         assertThatExceptionOfType(UnknownHostException.class).isThrownBy(() -> hosts.addresses("n1"));
     }
 

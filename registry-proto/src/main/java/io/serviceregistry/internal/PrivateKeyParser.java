@@ -1,4 +1,4 @@
-package io.serviceregistry.node.net.tls;
+package io.serviceregistry.internal;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -11,7 +11,7 @@ import java.security.SignatureException;
 import java.security.spec.PKCS8EncodedKeySpec;
 
 /** Parses the DER-encoded private key of a certificate. */
-final class PrivateKeyParser {
+public final class PrivateKeyParser {
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
     private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
@@ -23,7 +23,7 @@ final class PrivateKeyParser {
      * Parses a PKCS #8 key, and checks with a test signature that it matches the public key. Otherwise a mismatch would only show as
      * failing handshakes.
      */
-    static PrivateKey parseMatching(byte[] pkcs8, PublicKey publicKey) throws GeneralSecurityException {
+    public static PrivateKey parseMatching(byte[] pkcs8, PublicKey publicKey) throws GeneralSecurityException {
         PrivateKey key =
                 KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         Signature signature = Signature.getInstance(
@@ -47,7 +47,7 @@ final class PrivateKeyParser {
      * Wraps an "RSA PRIVATE KEY" or "EC PRIVATE KEY" in PKCS #8, the only format that the JDK reads. PKCS #8 consists of a version, the
      * algorithm and the unchanged key (RFC 5208, 5). The algorithm is copied from the first element of the public key (RFC 5280, 4.1).
      */
-    static byte[] toPkcs8(byte[] bare, PublicKey publicKey) {
+    public static byte[] toPkcs8(byte[] bare, PublicKey publicKey) {
         ByteBuffer info = ByteBuffer.wrap(publicKey.getEncoded());
         readHeader(info);
         int begin = info.position();
