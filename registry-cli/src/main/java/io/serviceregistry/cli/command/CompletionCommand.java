@@ -1,8 +1,7 @@
 package io.serviceregistry.cli.command;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
@@ -16,21 +15,15 @@ import picocli.CommandLine.Spec;
             "Print the completion script for bash and zsh.",
             "To enable completion, run: source <(registryctl completion)"
         })
-final class CompletionCommand implements Callable<Integer> {
-    private final CliSession session;
+final class CompletionCommand extends CliCommand {
 
     @Spec
     private @Nullable CommandSpec command;
 
-    CompletionCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         session.terminal()
                 .print(AutoComplete.bash(
                         "registryctl", Objects.requireNonNull(command).root().commandLine()));
-        return 0;
     }
 }

@@ -1,6 +1,9 @@
 package io.serviceregistry.cli.command;
 
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.CliSession;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
@@ -30,7 +33,10 @@ record LazySubcommand(Object command, List<Object> children) {
         return all;
     }
 
-    void addTo(CommandLine root) {
+    void addTo(CommandLine root, CliSession session) {
+        Stream.concat(Stream.of(command), children.stream())
+                .filter(CliCommand.class::isInstance)
+                .forEach(each -> ((CliCommand) each).attachTo(session));
         CommandLine line = new CommandLine(command);
         children.forEach(line::addSubcommand);
         root.addSubcommand(line);

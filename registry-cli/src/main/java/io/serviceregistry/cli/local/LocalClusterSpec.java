@@ -83,6 +83,11 @@ public record LocalClusterSpec(
                 .toList();
     }
 
+    /** Returns the gRPC addresses of the nodes, sorted by node id. */
+    public List<String> grpcAddresses() {
+        return nodes().stream().map(LocalNode::grpcAddress).toList();
+    }
+
     /** Returns the node with the given id, or empty if there is none. */
     public Optional<LocalNode> findNode(String id) {
         return nodes().stream().filter(node -> node.id().equals(id)).findFirst();

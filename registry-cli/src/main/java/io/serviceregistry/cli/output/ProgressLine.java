@@ -20,11 +20,6 @@ public final class ProgressLine implements AutoCloseable {
     private final long startNanos;
     private long lastPrintNanos;
 
-    /** Creates a progress line for an operation that starts now. */
-    public ProgressLine(Terminal terminal, CliClock clock) {
-        this(terminal, clock, false);
-    }
-
     /**
      * Creates a progress line for an operation that starts now.
      *

@@ -19,11 +19,6 @@ public final class Terminal {
     private final boolean interactive;
     private boolean progressShown;
 
-    /** Creates a terminal that prints to the given streams and never overwrites a line. */
-    public Terminal(PrintStream out, PrintStream err, ColorMode style) {
-        this(out, err, style, false);
-    }
-
     /**
      * Creates a terminal that prints to the given streams.
      *

@@ -15,7 +15,7 @@ class ProgressLineTest {
 
     @Test
     void printsAtMostOneLinePerSecondWithoutATerminal() {
-        try (ProgressLine line = new ProgressLine(recording.terminal(), clock)) {
+        try (ProgressLine line = new ProgressLine(recording.terminal(), clock, false)) {
             line.bytes("verifying", 1 << 20, 4 << 20);
             clock.sleep(Duration.ofSeconds(1));
             line.bytes("verifying", 2 << 20, 4 << 20);
@@ -30,7 +30,7 @@ class ProgressLineTest {
     @Test
     void overwritesAndErasesTheBarOnATerminal() {
         Terminal terminal = recording.interactiveTerminal();
-        try (ProgressLine line = new ProgressLine(terminal, clock)) {
+        try (ProgressLine line = new ProgressLine(terminal, clock, false)) {
             clock.sleep(Duration.ofMillis(100));
             line.bytes("verifying", 512, 1024);
             line.step("writing");
@@ -47,7 +47,7 @@ class ProgressLineTest {
     @Test
     void zeroTotalIsShownAsComplete() {
         clock.sleep(Duration.ofSeconds(1));
-        try (ProgressLine line = new ProgressLine(recording.interactiveTerminal(), clock)) {
+        try (ProgressLine line = new ProgressLine(recording.interactiveTerminal(), clock, false)) {
             clock.sleep(Duration.ofSeconds(1));
             line.bytes("verifying", 0, 0);
         }

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command.access;
 
 import io.serviceregistry.cli.cluster.MissingPermissionsReport;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliSession;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.option.AccessCheckWindowOption;
@@ -10,8 +11,6 @@ import io.serviceregistry.cli.output.json.AccessJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.AccessText;
 import io.serviceregistry.client.AccessMode;
-import io.serviceregistry.client.RegistryClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,31 +25,23 @@ public final class AccessCommand extends CommandGroup {
                 "List recent callers that access control would reject.",
                 "Exits with 1 if there are any, or if the list may be incomplete."
             })
-    public static final class Check implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Check extends CliCommand {
 
         @Mixin
         private AccessCheckWindowOption within = new AccessCheckWindowOption();
 
-        public Check(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
-            try (RegistryClient client = session.connect()) {
-                MissingPermissionsReport report =
-                        MissingPermissionsReport.gather(client, session.allAddresses(), within.value());
-                print(session, report);
-                return (report.isSafeToEnforce() ? CliExitCode.OK : CliExitCode.FAILED).number();
-            }
+        protected void execute() {
+            MissingPermissionsReport report =
+                    MissingPermissionsReport.gather(session.client(), session.allAddresses(), within.value());
+            print(session, report);
+            exitWith((report.isSafeToEnforce() ? CliExitCode.OK : CliExitCode.FAILED).number());
         }
     }
 
     /** Enforces access control (access mode {@code closed}). */
     @Command(name = "close", description = "Enforce access control, unless 'access check' fails.")
-    public static final class Close implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Close extends CliCommand {
 
         @Option(names = "--force", description = "Skip the check, even if callers will be rejected.")
         private boolean force;
@@ -58,27 +49,21 @@ public final class AccessCommand extends CommandGroup {
         @Mixin
         private AccessCheckWindowOption within = new AccessCheckWindowOption();
 
-        public Close(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
-            try (RegistryClient client = session.connect()) {
-                if (!force) {
-                    MissingPermissionsReport report =
-                            MissingPermissionsReport.gather(client, session.allAddresses(), within.value());
-                    if (!report.isSafeToEnforce()) {
-                        print(session, report);
-                        throw new CliException(
-                                CliExitCode.FAILED,
-                                "ACCESS_CHECK_FAILED",
-                                "the access check failed, so nothing was changed; --within sets the period checked, and"
-                                        + " --force skips the check");
-                    }
+        protected void execute() {
+            if (!force) {
+                MissingPermissionsReport report =
+                        MissingPermissionsReport.gather(session.client(), session.allAddresses(), within.value());
+                if (!report.isSafeToEnforce()) {
+                    print(session, report);
+                    throw new CliException(
+                            CliExitCode.FAILED,
+                            "ACCESS_CHECK_FAILED",
+                            "the access check failed, so nothing was changed; --within sets the period checked, and"
+                                    + " --force skips the check");
                 }
-                return set(session, client, AccessMode.CLOSED);
             }
+            set(session, AccessMode.CLOSED);
         }
     }
 
@@ -90,18 +75,11 @@ public final class AccessCommand extends CommandGroup {
                 "Any caller may then do everything except manage permissions. Requires that no node is"
                         + " configured with auth.mode: closed."
             })
-    public static final class Open implements Callable<Integer> {
-        private final CliSession session;
-
-        public Open(CliSession session) {
-            this.session = session;
-        }
+    public static final class Open extends CliCommand {
 
         @Override
-        public Integer call() {
-            try (RegistryClient client = session.connect()) {
-                return set(session, client, AccessMode.OPEN);
-            }
+        protected void execute() {
+            set(session, AccessMode.OPEN);
         }
     }
 
@@ -112,12 +90,11 @@ public final class AccessCommand extends CommandGroup {
                         .print(AccessText.check(report, session.terminal().style())));
     }
 
-    private static int set(CliSession session, RegistryClient client, AccessMode mode) {
-        long revision = client.setAccessMode(mode).revision();
+    private static void set(CliSession session, AccessMode mode) {
+        long revision = session.client().setAccessMode(mode).revision();
         String word = AccessText.modeName(mode);
         session.print(
                 WriteResultJson.empty().put("access", word).put("revision", revision),
-                () -> session.terminal().print("Access mode set to " + word + ": revision " + revision));
-        return 0;
+                "Access mode set to " + word + ": revision " + revision);
     }
 }

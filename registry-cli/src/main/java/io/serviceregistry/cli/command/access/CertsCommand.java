@@ -5,16 +5,16 @@ import io.serviceregistry.cli.certs.ClientCertificate;
 import io.serviceregistry.cli.certs.NodeCertificate;
 import io.serviceregistry.cli.certs.NodeSubjectAltNames;
 import io.serviceregistry.cli.certs.WorkloadIdentity;
+import io.serviceregistry.cli.command.common.AtomicOutputFile;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliSession;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.CertsJson;
 import io.serviceregistry.cli.output.text.CertsText;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,8 +34,7 @@ public final class CertsCommand extends CommandGroup {
                 "The CA is valid for ten years, and the certificates for 90 days. Each node's TLS files"
                         + " are written to its own subdirectory of DIR. An existing CA is never overwritten."
             })
-    public static final class Init implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Init extends CliCommand {
 
         @Mixin
         private NodeCertificateArguments nodes = new NodeCertificateArguments();
@@ -43,23 +42,18 @@ public final class CertsCommand extends CommandGroup {
         @Option(names = "--cluster", required = true, paramLabel = "ID", description = "The cluster.id of the nodes.")
         private String clusterId = "";
 
-        public Init(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             CertsFolder folder = nodes.folder();
             List<NodeCertificate> issued =
                     folder.init(nodes.namesIn(clusterId), session.clock().now());
-            return printIssued(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
+            printIssued(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
         }
     }
 
     /** Issues certificates for additional nodes. */
     @Command(name = "add", description = "Issue a certificate for another node, using the CA in DIR.")
-    public static final class Add implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Add extends CliCommand {
 
         @Mixin
         private NodeCertificateArguments nodes = new NodeCertificateArguments();
@@ -75,23 +69,13 @@ public final class CertsCommand extends CommandGroup {
                 description = "Overwrite an existing certificate, for example after a change of hosts.")
         private boolean force;
 
-        public Add(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             CertsFolder folder = requireCa(nodes.folder());
             List<NodeSubjectAltNames> added = nodes.namesIn(clusterId == null ? clusterOf(folder) : clusterId);
-            for (NodeSubjectAltNames node : added) {
-                Path file = folder.certificateOf(node.nodeId());
-                if (!force && Files.exists(file)) {
-                    throw new CliException(
-                            CliExitCode.USAGE, "FILE_EXISTS", file + " already exists; use --force to overwrite it");
-                }
-            }
+            added.forEach(node -> AtomicOutputFile.requireReplaceable(folder.certificateOf(node.nodeId()), force));
             List<NodeCertificate> issued = folder.issue(added, session.clock().now());
-            return printIssued(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
+            printIssued(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
         }
 
         private static String clusterOf(CertsFolder folder) {
@@ -117,8 +101,7 @@ public final class CertsCommand extends CommandGroup {
                 "The certificate identifies the caller as spiffe://CLUSTER/workload/NAME, and is valid"
                         + " for 90 days."
             })
-    public static final class Client implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Client extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
         private Path dir = Path.of("");
@@ -138,20 +121,12 @@ public final class CertsCommand extends CommandGroup {
         @Option(names = "--force", description = "Overwrite an existing certificate.")
         private boolean force;
 
-        public Client(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             CertsFolder folder = requireCa(new CertsFolder(dir));
             WorkloadIdentity client = new WorkloadIdentity(clusterId == null ? Add.clusterOf(folder) : clusterId, name);
-            Path file = folder.clientCertificateOf(name);
-            if (!force && Files.exists(file)) {
-                throw new CliException(
-                        CliExitCode.USAGE, "FILE_EXISTS", file + " already exists; use --force to overwrite it");
-            }
-            return printIssued(
+            AtomicOutputFile.requireReplaceable(folder.clientCertificateOf(name), force);
+            printIssued(
                     session,
                     folder,
                     List.of(),
@@ -171,8 +146,7 @@ public final class CertsCommand extends CommandGroup {
                 "Renew all node and client certificates in DIR.",
                 "The new certificates have the same names and new keys, and are valid for 90 days."
             })
-    public static final class RenewAll implements Callable<Integer> {
-        private final CliSession session;
+    public static final class RenewAll extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the CA.")
         private Path dir = Path.of("");
@@ -183,12 +157,8 @@ public final class CertsCommand extends CommandGroup {
                 description = "Issue the node certificates for this cluster.id instead, as required after a restore.")
         private @Nullable String clusterId;
 
-        public RenewAll(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             CertsFolder folder = requireCa(new CertsFolder(dir));
             List<NodeSubjectAltNames> nodes = folder.nodeIds().stream()
                     .map(id -> folder.read(id).names())
@@ -202,7 +172,7 @@ public final class CertsCommand extends CommandGroup {
                         "NO_FILE",
                         dir + " has no node certificates: issue one with 'certs add'");
             }
-            return printIssued(
+            printIssued(
                     session,
                     folder,
                     folder.issue(nodes, session.clock().now()),
@@ -220,7 +190,7 @@ public final class CertsCommand extends CommandGroup {
         return folder;
     }
 
-    private static int printIssued(
+    private static void printIssued(
             CliSession session,
             CertsFolder folder,
             List<NodeCertificate> issued,
@@ -237,6 +207,5 @@ public final class CertsCommand extends CommandGroup {
             }
             session.terminal().print(nextSteps);
         });
-        return 0;
     }
 }

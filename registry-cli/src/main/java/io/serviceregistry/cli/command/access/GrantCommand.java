@@ -1,14 +1,12 @@
 package io.serviceregistry.cli.command.access;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.GrantOptions;
 import io.serviceregistry.cli.output.json.AccessJson;
 import io.serviceregistry.cli.output.text.AccessText;
 import io.serviceregistry.client.GrantRequest;
-import io.serviceregistry.client.RegistryClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -23,8 +21,7 @@ public final class GrantCommand extends CommandGroup {
                 "Set the permissions of a caller, replacing its existing rules.",
                 "Certificate and JWT names may end in the wildcard /* or :*."
             })
-    public static final class Set implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Set extends CliCommand {
 
         @Parameters(
                 index = "0",
@@ -35,44 +32,31 @@ public final class GrantCommand extends CommandGroup {
         @Mixin
         private GrantOptions grant = new GrantOptions();
 
-        public Set(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             GrantRequest request = grant.request(GrantActions.principal(who), "");
-            try (RegistryClient client = session.connect()) {
-                session.print(
-                        AccessJson.granted(request, client.setGrant(request)),
-                        () -> session.terminal().print(AccessText.granted(request)));
-            }
-            return 0;
+            session.print(
+                    AccessJson.granted(request, session.client().setGrant(request)),
+                    () -> session.terminal().print(AccessText.granted(request)));
         }
     }
 
     /** Lists all grants. */
     @Command(name = "list", description = "List all grants, including those of tokens.")
-    public static final class ListAll implements Callable<Integer> {
-        private final CliSession session;
+    public static final class ListAll extends CliCommand {
 
         @Mixin
         private ConsistencyOptions consistency = new ConsistencyOptions();
 
-        public ListAll(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
-            return GrantActions.list(session, "", consistency.options());
+        protected void execute() {
+            GrantActions.list(session, "", consistency.options());
         }
     }
 
     /** Deletes the grant of a caller. */
     @Command(name = "revoke", description = "Revoke the grant of a caller.")
-    public static final class Revoke implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Revoke extends CliCommand {
 
         @Parameters(
                 index = "0",
@@ -80,13 +64,9 @@ public final class GrantCommand extends CommandGroup {
                 description = "The caller: token:NAME, spiffe://DOMAIN/PATH, jwt:NAME, or anonymous for all callers.")
         private String who = "";
 
-        public Revoke(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
-            return GrantActions.revoke(session, who);
+        protected void execute() {
+            GrantActions.revoke(session, who);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.access;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.GrantOptions;
@@ -11,7 +11,6 @@ import io.serviceregistry.client.GrantRequest;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.Token;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,8 +28,7 @@ public final class TokenCommand extends CommandGroup {
                 "Works offline. The token has all permissions on every node whose auth.operators file"
                         + " contains the line."
             })
-    public static final class New implements Callable<Integer> {
-        private final CliSession session;
+    public static final class New extends CliCommand {
 
         @Parameters(
                 index = "0",
@@ -47,12 +45,8 @@ public final class TokenCommand extends CommandGroup {
                 description = "Append the token's line to this operators file.")
         private @Nullable Path operators;
 
-        public New(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             Token token = Token.generate(name);
             output.deliver(session, token, () -> {
                 if (operators != null) {
@@ -60,16 +54,11 @@ public final class TokenCommand extends CommandGroup {
                 }
                 return WriteResultJson.empty().put("who", "operator:" + name).put("line", token.operatorLine());
             });
-            if (!session.isJson()) {
-                session.terminal()
-                        .notice(
-                                operators == null
-                                        ? "Add this line to the auth.operators file of each node:\n"
-                                                + token.operatorLine()
-                                        : "Added the token's line to " + operators
-                                                + ". Use this file as auth.operators on each node.");
-            }
-            return 0;
+            session.noticeUnlessJson(
+                    operators == null
+                            ? "Add this line to the auth.operators file of each node:\n" + token.operatorLine()
+                            : "Added the token's line to " + operators
+                                    + ". Use this file as auth.operators on each node.");
         }
     }
 
@@ -80,8 +69,7 @@ public final class TokenCommand extends CommandGroup {
                 "Create a token with the given permissions.",
                 "The token is shown only once, because the registry stores only its hash."
             })
-    public static final class Create implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Create extends CliCommand {
 
         @Parameters(
                 index = "0",
@@ -95,21 +83,13 @@ public final class TokenCommand extends CommandGroup {
         @Mixin
         private TokenOutput output = new TokenOutput();
 
-        public Create(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             Token token = Token.generate(name);
             GrantRequest request = grant.request(token.who(), token.hash());
-            try (RegistryClient client = session.connect()) {
-                output.deliver(session, token, () -> AccessJson.granted(request, client.setGrant(request)));
-            }
-            if (!session.isJson()) {
-                session.terminal().notice(AccessText.granted(request));
-            }
-            return 0;
+            RegistryClient client = session.client(); // fail before a file is written
+            output.deliver(session, token, () -> AccessJson.granted(request, client.setGrant(request)));
+            session.noticeUnlessJson(AccessText.granted(request));
         }
     }
 
@@ -120,26 +100,20 @@ public final class TokenCommand extends CommandGroup {
                 "List the tokens, without their secrets.",
                 "Operator tokens are not listed. They are in the auth.operators file of each node."
             })
-    public static final class ListAll implements Callable<Integer> {
-        private final CliSession session;
+    public static final class ListAll extends CliCommand {
 
         @Mixin
         private ConsistencyOptions consistency = new ConsistencyOptions();
 
-        public ListAll(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
-            return GrantActions.list(session, "token:", consistency.options());
+        protected void execute() {
+            GrantActions.list(session, "token:", consistency.options());
         }
     }
 
     /** Revokes a token. */
     @Command(name = "revoke", description = "Revoke a token on all nodes.")
-    public static final class Revoke implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Revoke extends CliCommand {
 
         @Parameters(
                 index = "0",
@@ -147,13 +121,9 @@ public final class TokenCommand extends CommandGroup {
                 description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
         private String name = "";
 
-        public Revoke(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
-            return GrantActions.revoke(session, name.startsWith("token:") ? name : "token:" + name);
+        protected void execute() {
+            GrantActions.revoke(session, name.startsWith("token:") ? name : "token:" + name);
         }
     }
 }

@@ -32,9 +32,7 @@ final class TokenOutput {
     void deliver(CliSession session, Token token, Supplier<ObjectNode> activate) {
         Path target = file;
         if (target == null) {
-            session.print(
-                    activate.get().put("token", token.text()).putNull("file"),
-                    () -> session.terminal().print(token.text()));
+            session.print(activate.get().put("token", token.text()).putNull("file"), token.text());
             return;
         }
         try {

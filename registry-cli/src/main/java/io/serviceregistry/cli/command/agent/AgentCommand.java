@@ -1,9 +1,8 @@
 package io.serviceregistry.cli.command.agent;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,8 +18,7 @@ import picocli.CommandLine.Option;
             "Service definitions, the API and Docker labels are documented in agent/reference.yaml,"
                     + " in cluster-config or in the config directory of a package."
         })
-public final class AgentCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class AgentCommand extends CliCommand {
 
     @Option(
             names = "--config",
@@ -74,12 +72,8 @@ public final class AgentCommand implements Callable<Integer> {
     @Nullable
     Path dockerSocket;
 
-    public AgentCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
-        return new AgentRunner(session, this).run();
+    protected void execute() throws InterruptedException {
+        exitWith(new AgentRunner(session, this).run());
     }
 }

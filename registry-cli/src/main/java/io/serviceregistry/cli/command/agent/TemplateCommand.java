@@ -2,7 +2,7 @@ package io.serviceregistry.cli.command.agent;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.SignalHandlers;
 import io.serviceregistry.cli.command.common.WatchStatusMessages;
 import io.serviceregistry.cli.command.option.NamespaceOption;
@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -68,11 +67,9 @@ import picocli.CommandLine.Parameters;
                     + " missing value, is rendered as _.",
             ""
         })
-public final class TemplateCommand implements Callable<Integer> {
+public final class TemplateCommand extends CliCommand {
     /** Interval at which the locally cached service views are polled. Polling sends no request. */
     private static final Duration TICK = Duration.ofMillis(50);
-
-    private final CliSession session;
 
     @Parameters(
             arity = "1..*",
@@ -122,12 +119,8 @@ public final class TemplateCommand implements Callable<Integer> {
     /** Whether the reload command must run. Initially true, because an earlier run may have written the files and failed to reload. */
     private boolean reloadPending = true;
 
-    public TemplateCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void execute() throws InterruptedException {
         Map<Path, FileTemplate> templates = TemplateArguments.read(pairs, namespace.value());
         if (check != null && !check.matches("(?s).*\\$\\{?[1-9@*].*")) {
             notice("the --check command does not use \"$1\", so it does not validate the new file");
@@ -152,7 +145,6 @@ public final class TemplateCommand implements Callable<Integer> {
                 follow(rendering, views.values());
             }
         }
-        return 0;
     }
 
     /** Waits for the initial data. A rejection is an operator error and fails the command. An outage fails it only with {@code --once}. */
@@ -214,14 +206,12 @@ public final class TemplateCommand implements Callable<Integer> {
     private void publish(Map<Path, String> texts) {
         new AtomicFileWriter(inPlace, check == null ? null : shell("check", check)::run).write(texts, file -> {
             reloadPending = true;
-            session.print(
-                    event("written").put("file", file.toString()),
-                    () -> session.terminal().print(timestamped("wrote " + file)));
+            session.print(event("written").put("file", file.toString()), timestamped("wrote " + file));
         });
         if (reloadPending && reload != null) {
             shell("reload", reload).run(List.of());
             reloadPending = false;
-            session.print(event("reloaded"), () -> session.terminal().print(timestamped("reloaded")));
+            session.print(event("reloaded"), timestamped("reloaded"));
         }
     }
 

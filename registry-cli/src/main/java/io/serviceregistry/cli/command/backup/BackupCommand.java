@@ -2,6 +2,7 @@ package io.serviceregistry.cli.command.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.AtomicOutputFile;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliSession;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.option.BesideOldOption;
@@ -22,7 +23,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,8 +42,7 @@ public final class BackupCommand extends CommandGroup {
                         + " fsynced. If a node fails or sends no data for --timeout, the download restarts from"
                         + " another node."
             })
-    public static final class Save implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Save extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file to write.")
         private Path file = Path.of("");
@@ -54,12 +53,8 @@ public final class BackupCommand extends CommandGroup {
         @Mixin
         private ConsistencyOptions read = new ConsistencyOptions();
 
-        public Save(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() throws IOException {
+        protected void execute() throws IOException {
             AtomicOutputFile target = AtomicOutputFile.at(file, force);
             BackupSummary summary;
             List<String> addresses = session.addressesForOneCall();
@@ -69,11 +64,9 @@ public final class BackupCommand extends CommandGroup {
             }
             session.print(
                     json(file, summary),
-                    () -> session.terminal()
-                            .print("Saved " + summary.instances() + " instances at revision " + summary.revision()
-                                    + " of cluster " + summary.clusterId() + " to " + file + " (" + summary.bytes()
-                                    + " bytes)."));
-            return 0;
+                    "Saved " + summary.instances() + " instances at revision " + summary.revision()
+                            + " of cluster " + summary.clusterId() + " to " + file + " (" + summary.bytes()
+                            + " bytes).");
         }
     }
 
@@ -84,23 +77,15 @@ public final class BackupCommand extends CommandGroup {
                 "Verify the integrity of a backup file.",
                 "Works offline. Exits with 1 if the file is corrupt, and with 3 if it does not exist."
             })
-    public static final class Verify implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Verify extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file.")
         private Path file = Path.of("");
 
-        public Verify(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() throws IOException {
+        protected void execute() throws IOException {
             BackupSummary summary = verified(session, file);
-            session.print(
-                    json(file, summary),
-                    () -> session.terminal().print(file + " is valid: SHA-256 " + summary.sha256() + '.'));
-            return 0;
+            session.print(json(file, summary), file + " is valid: SHA-256 " + summary.sha256() + '.');
         }
     }
 
@@ -108,21 +93,15 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "inspect",
             description = {"Verify a backup file and show its metadata.", "Works offline."})
-    public static final class Inspect implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Inspect extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file.")
         private Path file = Path.of("");
 
-        public Inspect(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() throws IOException {
+        protected void execute() throws IOException {
             BackupSummary summary = verified(session, file);
             session.print(json(file, summary), () -> session.terminal().print(table(summary)));
-            return 0;
         }
 
         private static TextTable table(BackupSummary summary) {
@@ -153,8 +132,8 @@ public final class BackupCommand extends CommandGroup {
                         + " Fails if a member of the original cluster is reachable."
             })
     public static final class Restore extends DataDirectoryCommand {
-        public Restore(CliSession session) {
-            super(session, OfflineNodeCommand::restore);
+        public Restore() {
+            super(OfflineNodeCommand::restore);
         }
     }
 
@@ -168,14 +147,13 @@ public final class BackupCommand extends CommandGroup {
                         + " data is moved to before-recovery-N in the data directory."
             })
     public static final class Recover extends DataDirectoryCommand {
-        public Recover(CliSession session) {
-            super(session, OfflineNodeCommand::recover);
+        public Recover() {
+            super(OfflineNodeCommand::recover);
         }
     }
 
     /** Base class of the commands that write a backup into a node's data directory. */
-    private abstract static class DataDirectoryCommand implements Callable<Integer> {
-        private final CliSession session;
+    private abstract static class DataDirectoryCommand extends CliCommand {
         private final BiFunction<Path, Boolean, List<String>> arguments;
 
         @Parameters(index = "0", paramLabel = "BACKUP", description = "Path of the backup file.")
@@ -191,13 +169,12 @@ public final class BackupCommand extends CommandGroup {
         @Mixin
         private BesideOldOption beside = new BesideOldOption();
 
-        DataDirectoryCommand(CliSession session, BiFunction<Path, Boolean, List<String>> arguments) {
-            this.session = session;
+        DataDirectoryCommand(BiFunction<Path, Boolean, List<String>> arguments) {
             this.arguments = arguments;
         }
 
         @Override
-        public Integer call() throws IOException {
+        protected void execute() throws IOException {
             verified(session, backup);
             OfflineNodeCommand.Result result;
             try (ProgressLine progress = session.progress()) {
@@ -211,8 +188,7 @@ public final class BackupCommand extends CommandGroup {
             requireSuccess(result);
             session.print(
                     WriteResultJson.empty().put("backup", backup.toString()).put("config", config.toString()),
-                    () -> session.terminal().print(result.message()));
-            return 0;
+                    result.message());
         }
     }
 
@@ -224,8 +200,7 @@ public final class BackupCommand extends CommandGroup {
                 "Does not modify the data directory. Reports the last term and log index, and which"
                         + " writes may be missing."
             })
-    public static final class Salvage implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Salvage extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "FILE", description = "Path of the backup file to write.")
         private Path file = Path.of("");
@@ -237,12 +212,8 @@ public final class BackupCommand extends CommandGroup {
                 description = "Configuration file of the surviving node.")
         private Path config = Path.of("");
 
-        public Salvage(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() throws IOException {
+        protected void execute() throws IOException {
             List<String> report = new ArrayList<>();
             OfflineNodeCommand.Result result = OfflineNodeCommand.run(
                     NodeCommandLine.ofThisProcess(),
@@ -260,7 +231,6 @@ public final class BackupCommand extends CommandGroup {
             ObjectNode json = json(file, verified(session, file));
             report.forEach(json.putArray("report")::add);
             session.print(json, () -> session.terminal().print(report));
-            return 0;
         }
     }
 

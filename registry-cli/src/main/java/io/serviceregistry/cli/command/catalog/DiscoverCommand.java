@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.InstanceFilterOption;
 import io.serviceregistry.cli.command.option.NamespaceOption;
@@ -11,10 +11,8 @@ import io.serviceregistry.cli.output.json.ServiceJson;
 import io.serviceregistry.cli.output.text.InstanceText;
 import io.serviceregistry.cli.output.text.ServiceText;
 import io.serviceregistry.client.InstanceFilter;
-import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -28,8 +26,7 @@ import picocli.CommandLine.Parameters;
             "List the instances of a service.",
             "Lists only healthy instances by default. If none matches, prints the reason."
         })
-public final class DiscoverCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class DiscoverCommand extends CliCommand {
 
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     private String service = "";
@@ -52,23 +49,16 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Mixin
     private ConsistencyOptions consistency = new ConsistencyOptions();
 
-    public DiscoverCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         ServiceQuery allZones = ServiceQuery.of(service)
                 .inNamespace(namespace.value())
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
                 .withSelector(selector.value())
                 .withRead(consistency.options());
         ServiceQuery query = page.applyTo(zone == null ? allZones : zone.applyTo(allZones));
-        try (RegistryClient client = session.connect()) {
-            ServiceInstances found = client.discover(query);
-            session.print(ServiceJson.of(namespace.value(), found), () -> print(found));
-        }
-        return 0;
+        ServiceInstances found = session.client().discover(query);
+        session.print(ServiceJson.of(namespace.value(), found), () -> print(found));
     }
 
     private void print(ServiceInstances found) {

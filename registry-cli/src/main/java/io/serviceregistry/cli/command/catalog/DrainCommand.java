@@ -1,10 +1,9 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.OverrideOptions;
 import io.serviceregistry.cli.command.option.OverrideScopeArguments;
 import io.serviceregistry.client.EffectiveStatus;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -16,8 +15,7 @@ import picocli.CommandLine.Mixin;
             "Drained instances receive no new requests, and finish those in progress. Same as"
                     + " 'override set --status DRAINING'. Use 'undrain' to revert."
         })
-public final class DrainCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class DrainCommand extends CliCommand {
 
     @Mixin
     private OverrideScopeArguments scope = new OverrideScopeArguments();
@@ -25,13 +23,9 @@ public final class DrainCommand implements Callable<Integer> {
     @Mixin
     private OverrideOptions options = new OverrideOptions();
 
-    public DrainCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
-        return OverrideActions.set(session, options.request(scope.scope(), EffectiveStatus.DRAINING, session));
+    protected void execute() {
+        OverrideActions.set(session, options.request(scope.scope(), EffectiveStatus.DRAINING, session));
     }
 
     /** The {@code undrain} command, which clears a status override. */
@@ -41,19 +35,14 @@ public final class DrainCommand implements Callable<Integer> {
                 "Stop draining an instance, a service or a zone.",
                 "Same as 'override clear': removes the status override, even if it is not DRAINING."
             })
-    public static final class Undrain implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Undrain extends CliCommand {
 
         @Mixin
         private OverrideScopeArguments scope = new OverrideScopeArguments();
 
-        public Undrain(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
-            return OverrideActions.clear(session, scope.scope());
+        protected void execute() {
+            OverrideActions.clear(session, scope.scope());
         }
     }
 }

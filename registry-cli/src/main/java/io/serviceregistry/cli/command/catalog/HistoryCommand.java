@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.output.json.AccessJson;
@@ -8,10 +9,8 @@ import io.serviceregistry.cli.output.text.AccessText;
 import io.serviceregistry.client.HistoryEntry;
 import io.serviceregistry.client.HistoryPage;
 import io.serviceregistry.client.HistoryQuery;
-import io.serviceregistry.client.RegistryClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,10 +23,7 @@ import picocli.CommandLine.Parameters;
             "Show the change history of a service's instances.",
             "Lists each change with its caller and reason, newest first."
         })
-public final class HistoryCommand implements Callable<Integer> {
-    private static final int PAGE_SIZE = 1_000; // the server's maximum page size
-
-    private final CliSession session;
+public final class HistoryCommand extends CliCommand {
 
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     private String service = "";
@@ -52,31 +48,29 @@ public final class HistoryCommand implements Callable<Integer> {
     @Mixin
     private ConsistencyOptions consistency = new ConsistencyOptions();
 
-    public HistoryCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         if (limit <= 0) {
             throw new IllegalArgumentException("--limit: " + limit + " (expected: > 0)");
         }
-        try (RegistryClient client = session.connect()) {
-            HistoryPage page = client.listHistory(query(limit, ""));
-            List<HistoryEntry> entries = new ArrayList<>(page.entries());
-            while (page.hasNext() && entries.size() < limit) {
-                page = client.listHistory(query(limit - entries.size(), page.nextPageToken()));
-                entries.addAll(page.entries());
-            }
-            boolean more = page.hasNext();
-            session.print(AccessJson.history(namespace.value(), service, entries, more), () -> print(entries, more));
+        HistoryPage page = session.client().listHistory(query(limit, ""));
+        List<HistoryEntry> entries = new ArrayList<>(page.entries());
+        while (page.hasNext() && entries.size() < limit) {
+            page = session.client().listHistory(query(limit - entries.size(), page.nextPageToken()));
+            entries.addAll(page.entries());
         }
-        return 0;
+        boolean more = page.hasNext();
+        session.print(AccessJson.history(namespace.value(), service, entries, more), () -> print(entries, more));
     }
 
     private HistoryQuery query(int remaining, String pageToken) {
         return new HistoryQuery(
-                namespace.value(), service, instance, Math.min(remaining, PAGE_SIZE), pageToken, consistency.options());
+                namespace.value(),
+                service,
+                instance,
+                Math.min(remaining, PagedListing.PAGE_SIZE),
+                pageToken,
+                consistency.options());
     }
 
     private void print(List<HistoryEntry> entries, boolean more) {

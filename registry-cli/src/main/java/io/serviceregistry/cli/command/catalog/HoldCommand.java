@@ -1,12 +1,10 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.AnswerHeader;
-import io.serviceregistry.client.RegistryClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,8 +23,7 @@ public final class HoldCommand extends CommandGroup {
     @Command(
             name = "release",
             description = "End self-preservation for a service whose expired instances are really down.")
-    public static final class Release implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Release extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
         private String service = "";
@@ -34,24 +31,15 @@ public final class HoldCommand extends CommandGroup {
         @Mixin
         private NamespaceOption namespace = new NamespaceOption();
 
-        public Release(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
-            try (RegistryClient client = session.connect()) {
-                AnswerHeader header = client.releaseHold(namespace.value(), service);
-                session.print(
-                        WriteResultJson.empty()
-                                .put("namespace", namespace.value())
-                                .put("service", service)
-                                .put("revision", header.revision()),
-                        () -> session.terminal()
-                                .print("Released " + namespace.value() + '/' + service + ": revision "
-                                        + header.revision()));
-            }
-            return 0;
+        protected void execute() {
+            AnswerHeader header = session.client().releaseHold(namespace.value(), service);
+            session.print(
+                    WriteResultJson.empty()
+                            .put("namespace", namespace.value())
+                            .put("service", service)
+                            .put("revision", header.revision()),
+                    "Released " + namespace.value() + '/' + service + ": revision " + header.revision());
         }
     }
 }

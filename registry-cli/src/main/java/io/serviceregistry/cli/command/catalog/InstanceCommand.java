@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.InstanceArguments;
 import io.serviceregistry.cli.output.json.InstanceJson;
@@ -8,8 +8,6 @@ import io.serviceregistry.cli.output.text.InstanceText;
 import io.serviceregistry.cli.output.text.ServiceText;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceAnswer;
-import io.serviceregistry.client.RegistryClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -20,8 +18,7 @@ import picocli.CommandLine.Mixin;
             "Show the details of an instance.",
             "Works for an instance in any status. Includes its lease and the cause of its status."
         })
-public final class InstanceCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class InstanceCommand extends CliCommand {
 
     @Mixin
     private InstanceArguments arguments = new InstanceArguments();
@@ -29,26 +26,19 @@ public final class InstanceCommand implements Callable<Integer> {
     @Mixin
     private ConsistencyOptions consistency = new ConsistencyOptions();
 
-    public InstanceCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
-        try (RegistryClient client = session.connect()) {
-            InstanceAnswer response = client.getInstance(arguments.key(), consistency.options());
-            Instance instance = response.instance();
-            if (response.header().isAgeUnknown()) {
-                session.terminal().notice("From " + ServiceText.source(response.header()));
-            }
-            session.print(
-                    InstanceJson.of(instance),
-                    () -> session.terminal()
-                            .print(InstanceText.details(
-                                    instance,
-                                    response.header().registryTimeMillis(),
-                                    session.terminal().style())));
+    protected void execute() {
+        InstanceAnswer response = session.client().getInstance(arguments.key(), consistency.options());
+        Instance instance = response.instance();
+        if (response.header().isAgeUnknown()) {
+            session.terminal().notice("From " + ServiceText.source(response.header()));
         }
-        return 0;
+        session.print(
+                InstanceJson.of(instance),
+                () -> session.terminal()
+                        .print(InstanceText.details(
+                                instance,
+                                response.header().registryTimeMillis(),
+                                session.terminal().style())));
     }
 }

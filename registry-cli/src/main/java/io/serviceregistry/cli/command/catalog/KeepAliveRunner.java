@@ -118,9 +118,8 @@ final class KeepAliveRunner {
     private void printRegistered(RegistrationState.Registered registered) {
         session.print(
                 WriteResultJson.registered(spec, registered.leaseId(), registered.revision()),
-                () -> session.terminal()
-                        .print("Registered " + spec.key() + ": lease " + registered.leaseId() + ", revision "
-                                + registered.revision() + "; " + InstanceText.ttl(spec.lease()) + "; kept alive"));
+                "Registered " + spec.key() + ": lease " + registered.leaseId() + ", revision " + registered.revision()
+                        + "; " + InstanceText.ttl(spec.lease()) + "; kept alive");
     }
 
     /** Prints the registration's state changes to standard error, because the child command may be using standard output. */

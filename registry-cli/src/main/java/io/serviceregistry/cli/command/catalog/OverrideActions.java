@@ -8,32 +8,24 @@ import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.OverrideAnswer;
 import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
-import io.serviceregistry.client.RegistryClient;
 
 /** Sets or clears a status override and prints the result. Shared by the {@code override} and {@code drain} commands. */
 final class OverrideActions {
     private OverrideActions() {}
 
-    static int set(CliSession session, OverrideRequest request) {
-        try (RegistryClient client = session.connect()) {
-            OverrideAnswer response = client.overrideStatus(request);
-            ObjectNode json = WriteResultJson.of(request.scope())
-                    .put("status", request.status().name())
-                    .put("revision", response.header().revision());
-            response.registered().ifPresent(registered -> json.put("registered", registered));
-            session.print(json, () -> session.terminal().print(OverrideText.set(request, response)));
-        }
-        return 0;
+    static void set(CliSession session, OverrideRequest request) {
+        OverrideAnswer response = session.client().overrideStatus(request);
+        ObjectNode json = WriteResultJson.of(request.scope())
+                .put("status", request.status().name())
+                .put("revision", response.header().revision());
+        response.registered().ifPresent(registered -> json.put("registered", registered));
+        session.print(json, () -> session.terminal().print(OverrideText.set(request, response)));
     }
 
-    static int clear(CliSession session, OverrideScope scope) {
-        try (RegistryClient client = session.connect()) {
-            AnswerHeader header = client.clearOverride(scope);
-            session.print(
-                    WriteResultJson.of(scope).put("revision", header.revision()),
-                    () -> session.terminal()
-                            .print("Cleared the override of " + scope + ": revision " + header.revision()));
-        }
-        return 0;
+    static void clear(CliSession session, OverrideScope scope) {
+        AnswerHeader header = session.client().clearOverride(scope);
+        session.print(
+                WriteResultJson.of(scope).put("revision", header.revision()),
+                "Cleared the override of " + scope + ": revision " + header.revision());
     }
 }

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.InstanceSpecArguments;
 import io.serviceregistry.cli.command.option.ProbeOptions;
 import io.serviceregistry.cli.output.json.WriteResultJson;
@@ -8,11 +8,9 @@ import io.serviceregistry.cli.output.text.InstanceText;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegisterCondition;
-import io.serviceregistry.client.RegistryClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,8 +28,7 @@ import picocli.CommandLine.Spec;
             "With --keep-alive, keeps running, renews the lease, and deregisters the instance on"
                     + " exit. With a COMMAND, does so for as long as the command runs."
         })
-public final class RegisterCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class RegisterCommand extends CliCommand {
 
     @Spec
     private @Nullable CommandSpec command;
@@ -58,12 +55,8 @@ public final class RegisterCommand implements Callable<Integer> {
                     + " registryctl exits with the command's exit code.")
     private List<String> program = new ArrayList<>();
 
-    public RegisterCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         if (!keepAlive && !program.isEmpty()) {
             throw new ParameterException(
                     Objects.requireNonNull(command).commandLine(),
@@ -74,17 +67,14 @@ public final class RegisterCommand implements Callable<Integer> {
             session.terminal().notice("warning: --tag has a comma, and is read as one tag (for several, repeat --tag)");
         }
         if (keepAlive) {
-            return new KeepAliveRunner(session, spec, ifAbsent).run(program);
+            exitWith(new KeepAliveRunner(session, spec, ifAbsent).run(program));
+            return;
         }
-        try (RegistryClient client = session.connect()) {
-            GrantedLease lease =
-                    client.register(spec, ifAbsent ? RegisterCondition.ifAbsent() : RegisterCondition.none());
-            session.print(
-                    WriteResultJson.registered(spec, lease.leaseId(), lease.revision()),
-                    () -> session.terminal()
-                            .print("Registered " + spec.key() + ": lease " + lease.leaseId() + ", revision "
-                                    + lease.revision() + "; " + InstanceText.ttl(spec.lease())));
-        }
-        return 0;
+        GrantedLease lease =
+                session.client().register(spec, ifAbsent ? RegisterCondition.ifAbsent() : RegisterCondition.none());
+        session.print(
+                WriteResultJson.registered(spec, lease.leaseId(), lease.revision()),
+                "Registered " + spec.key() + ": lease " + lease.leaseId() + ", revision " + lease.revision() + "; "
+                        + InstanceText.ttl(spec.lease()));
     }
 }

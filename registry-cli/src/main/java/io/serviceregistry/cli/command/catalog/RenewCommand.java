@@ -1,16 +1,14 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.InstanceArguments;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.ReadOptions;
-import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.Renewals;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,8 +16,7 @@ import picocli.CommandLine.Option;
 
 /** The {@code renew} command, which renews the lease of an instance once. */
 @Command(name = "renew", description = "Renew the lease of an instance once.")
-public final class RenewCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class RenewCommand extends CliCommand {
 
     @Mixin
     private InstanceArguments instance = new InstanceArguments();
@@ -30,32 +27,25 @@ public final class RenewCommand implements Callable<Integer> {
             description = "Id of the lease to renew. Default: the instance's current lease.")
     private @Nullable Long lease;
 
-    public RenewCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
-        try (RegistryClient client = session.connect()) {
-            long leaseId = lease != null
-                    ? lease
-                    : client.getInstance(instance.key(), ReadOptions.linearizable())
-                            .instance()
-                            .leaseId();
-            Renewals renewals = client.renew(List.of(leaseId));
-            RenewalStatus status = renewals.outcomes().getOrDefault(leaseId, RenewalStatus.UNRECOGNIZED);
-            throwUnlessRenewed(leaseId, status);
-            session.print(
-                    WriteResultJson.of(instance.key())
-                            .put("lease_id", leaseId)
-                            .put("status", status.name())
-                            .put("revision", renewals.header().revision()),
-                    () -> session.terminal()
-                            .print((status == RenewalStatus.RECOVERED ? "Recovered " : "Renewed ") + instance.key()
-                                    + ": lease " + leaseId
-                                    + (status == RenewalStatus.RECOVERED ? ", which had expired" : "")));
-        }
-        return 0;
+    protected void execute() {
+        long leaseId = lease != null
+                ? lease
+                : session.client()
+                        .getInstance(instance.key(), ReadOptions.linearizable())
+                        .instance()
+                        .leaseId();
+        Renewals renewals = session.client().renew(List.of(leaseId));
+        RenewalStatus status = renewals.outcomes().getOrDefault(leaseId, RenewalStatus.UNRECOGNIZED);
+        throwUnlessRenewed(leaseId, status);
+        session.print(
+                WriteResultJson.of(instance.key())
+                        .put("lease_id", leaseId)
+                        .put("status", status.name())
+                        .put("revision", renewals.header().revision()),
+                (status == RenewalStatus.RECOVERED ? "Recovered " : "Renewed ") + instance.key()
+                        + ": lease " + leaseId
+                        + (status == RenewalStatus.RECOVERED ? ", which had expired" : ""));
     }
 
     private void throwUnlessRenewed(long leaseId, RenewalStatus status) {

@@ -1,20 +1,18 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.CheckConverter;
 import io.serviceregistry.cli.command.option.InstanceArguments;
 import io.serviceregistry.cli.command.option.ProbeOptions;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceUpdate;
-import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.UpdateAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -30,8 +28,7 @@ import picocli.CommandLine.Spec;
             "Update the status, metadata, checks or weight of an instance.",
             "Fields that are not specified stay unchanged."
         })
-public final class UpdateCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class UpdateCommand extends CliCommand {
 
     @Spec
     private @Nullable CommandSpec command;
@@ -77,12 +74,8 @@ public final class UpdateCommand implements Callable<Integer> {
             description = "Update only if the instance was last modified at this revision.")
     private long expectedRevision;
 
-    public UpdateCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         List<Check> checks = probes.allChecks(reported);
         if (status == null && metadata == null && checks.isEmpty() && weight == null) {
             throw new ParameterException(
@@ -91,16 +84,11 @@ public final class UpdateCommand implements Callable<Integer> {
         }
         InstanceUpdate update = new InstanceUpdate(
                 instance.key(), lease, expectedRevision, status, metadata, checks.isEmpty() ? null : checks, weight);
-        try (RegistryClient client = session.connect()) {
-            UpdateAnswer response = client.update(update);
-            session.print(
-                    WriteResultJson.of(instance.key())
-                            .put("revision", response.header().revision())
-                            .put("modified_revision", response.modifiedRevision()),
-                    () -> session.terminal()
-                            .print("Updated " + instance.key() + ": modified at revision "
-                                    + response.modifiedRevision()));
-        }
-        return 0;
+        UpdateAnswer response = session.client().update(update);
+        session.print(
+                WriteResultJson.of(instance.key())
+                        .put("revision", response.header().revision())
+                        .put("modified_revision", response.modifiedRevision()),
+                "Updated " + instance.key() + ": modified at revision " + response.modifiedRevision());
     }
 }

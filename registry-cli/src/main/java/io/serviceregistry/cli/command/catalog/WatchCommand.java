@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.WatchStatusMessages;
 import io.serviceregistry.cli.command.option.InstanceFilterOption;
 import io.serviceregistry.cli.command.option.NamespaceOption;
@@ -17,7 +17,6 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -34,8 +33,7 @@ import picocli.CommandLine.Parameters;
             "Prints the current instances, then every change with its reason, until interrupted. If a"
                     + " node fails, the watch resumes on another node."
         })
-public final class WatchCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class WatchCommand extends CliCommand {
 
     @Parameters(
             arity = "0..*",
@@ -55,12 +53,8 @@ public final class WatchCommand implements Callable<Integer> {
     @Option(names = "--once", description = "Print the current instances and exit.")
     private boolean once;
 
-    public WatchCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         WatchQuery query = WatchQuery.of(services.toArray(String[]::new))
                 .inNamespace(namespace.value())
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
@@ -78,7 +72,6 @@ public final class WatchCommand implements Callable<Integer> {
                 throw last.refusal().get();
             }
         }
-        return 0;
     }
 
     /** Prints instances and changes to standard output, and the connection state of the watch to standard error. */

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.chaos.ChaosPlan;
 import io.serviceregistry.cli.chaos.ChaosReport;
 import io.serviceregistry.cli.chaos.ChaosRun;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.ComposeProjectOptions;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -38,10 +37,8 @@ import picocli.CommandLine.Option;
             "The test instances belong to a dedicated service and are removed afterwards. Do not run"
                     + " this against a cluster that others rely on.",
         })
-public final class ChaosCommand implements Callable<Integer> {
+public final class ChaosCommand extends CliCommand {
     private static final int SEED_BOUND = 1_000_000;
-
-    private final CliSession session;
 
     @Option(
             names = "--faults",
@@ -76,12 +73,8 @@ public final class ChaosCommand implements Callable<Integer> {
     @ArgGroup(exclusive = false)
     private ComposeProjectOptions project = new ComposeProjectOptions();
 
-    public ChaosCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() throws InterruptedException {
+    protected void execute() throws InterruptedException {
         ChaosPlan plan =
                 new ChaosPlan(seed == null ? new SplittableRandom().nextInt(SEED_BOUND) : seed, faults, kinds, leases);
         ComposeProject compose = ComposeProject.find(project.composeArguments());
@@ -104,7 +97,7 @@ public final class ChaosCommand implements Callable<Integer> {
             ChaosReport report = run.run();
             Runtime.getRuntime().removeShutdownHook(shutdownHook);
             printReport(plan, report);
-            return (report.isClean() ? CliExitCode.OK : CliExitCode.FAILED).number();
+            exitWith((report.isClean() ? CliExitCode.OK : CliExitCode.FAILED).number());
         }
     }
 

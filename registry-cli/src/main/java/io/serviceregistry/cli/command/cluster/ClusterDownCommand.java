@@ -1,13 +1,12 @@
 package io.serviceregistry.cli.command.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalCluster.StopReport;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -19,18 +18,13 @@ import picocli.CommandLine.Option;
             "Nodes shut down gracefully, and are killed if they have not stopped after 15s."
                     + " Registrations stay on disk, and leases do not expire while the cluster is down."
         })
-public final class ClusterDownCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class ClusterDownCommand extends CliCommand {
 
     @Option(names = "--delete-data", description = "Also delete the cluster's files, including all registry data.")
     private boolean deleteData;
 
-    public ClusterDownCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         Optional<LocalCluster> cluster = session.findLocalCluster();
         StopReport report = cluster.map(LocalCluster::stopAll).orElse(new StopReport(List.of(), List.of()));
         if (deleteData) {
@@ -38,7 +32,6 @@ public final class ClusterDownCommand implements Callable<Integer> {
         }
         boolean deleted = deleteData && cluster.isPresent();
         session.print(json(report, deleted), () -> print(report, deleted));
-        return 0;
     }
 
     private static ObjectNode json(StopReport report, boolean deleted) {

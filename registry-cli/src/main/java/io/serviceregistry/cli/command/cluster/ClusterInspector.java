@@ -64,10 +64,11 @@ final class ClusterInspector implements AutoCloseable {
                         process.state(),
                         process.findSupervisorState().orElse(null)))
                 .toList();
-        List<String> addresses =
-                targets.get().stream().map(MemberDescriptor::grpc).toList();
         return new ClusterInspector(
-                session, addresses, session.credentialsResolver().of(cluster), targets);
+                session,
+                cluster.spec().grpcAddresses(),
+                session.credentialsResolver().of(cluster),
+                targets);
     }
 
     /** Returns an inspector of any cluster. The member list is fetched from one of the given nodes. */

@@ -1,13 +1,12 @@
 package io.serviceregistry.cli.command.cluster;
 
 import io.serviceregistry.cli.cluster.ClusterReport;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.NoRestartOption;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalClusterSpec;
 import io.serviceregistry.cli.output.json.NodeJson;
 import io.serviceregistry.cli.output.text.ClusterText;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,8 +20,7 @@ import picocli.CommandLine.Option;
                     + " identified by their ids and data directories, and reach each other at the addresses"
                     + " they are started with."
         })
-public final class ClusterMoveCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class ClusterMoveCommand extends CliCommand {
 
     @Option(
             names = "--port-offset",
@@ -34,18 +32,13 @@ public final class ClusterMoveCommand implements Callable<Integer> {
     @Mixin
     private NoRestartOption restart = new NoRestartOption();
 
-    public ClusterMoveCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         LocalCluster previous = session.localCluster();
         LocalClusterSpec plan = previous.spec().withPortOffset(portOffset);
         previous.stopAll();
         LocalCluster cluster = previous.moved(plan);
         ClusterReport report = new LocalNodeStarter(session, cluster).run(plan.nodes(), restart);
         session.print(NodeJson.of(report), () -> session.terminal().print(ClusterText.table(report)));
-        return 0;
     }
 }

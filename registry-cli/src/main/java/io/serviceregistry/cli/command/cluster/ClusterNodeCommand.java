@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.NoRestartOption;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalNode;
@@ -9,34 +9,25 @@ import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** Base class of the commands that kill, pause, resume or start one node of the local cluster. */
-public abstract sealed class ClusterNodeCommand implements Callable<Integer> {
-    private final CliSession session;
+public abstract sealed class ClusterNodeCommand extends CliCommand {
 
     @Mixin
     private LocalNodeArgument argument = new LocalNodeArgument();
 
-    private ClusterNodeCommand(CliSession session) {
-        this.session = session;
-    }
-
     /** Performs the action on the node, and returns the message to print. */
-    abstract String execute(CliSession session, LocalCluster cluster, LocalNode node);
+    abstract String applyTo(LocalCluster cluster, LocalNode node);
 
     @Override
-    public final Integer call() {
+    protected final void execute() {
         LocalCluster cluster = session.localCluster();
         LocalNode node = argument.of(session, cluster);
-        String message = execute(session, cluster, node);
+        String message = applyTo(cluster, node);
         String state = cluster.process(node).state().name().toLowerCase(Locale.ROOT);
-        session.print(
-                WriteResultJson.empty().put("node", node.id()).put("state", state),
-                () -> session.terminal().print(message));
-        return 0;
+        session.print(WriteResultJson.empty().put("node", node.id()).put("state", state), message);
     }
 
     /** Simulates a crash. The supervisor does not restart the node. */
@@ -44,12 +35,8 @@ public abstract sealed class ClusterNodeCommand implements Callable<Integer> {
             name = "kill",
             description = {"Kill a node with SIGKILL to simulate a crash.", "The node is not restarted automatically."})
     public static final class Kill extends ClusterNodeCommand {
-        public Kill(CliSession session) {
-            super(session);
-        }
-
         @Override
-        String execute(CliSession session, LocalCluster cluster, LocalNode node) {
+        String applyTo(LocalCluster cluster, LocalNode node) {
             return cluster.kill(node) ? "Killed " + node.id() + '.' : node.id() + " was not running.";
         }
     }
@@ -57,12 +44,8 @@ public abstract sealed class ClusterNodeCommand implements Callable<Integer> {
     /** Suspends the node's process to simulate a long pause. */
     @Command(name = "pause", description = "Pause a node with SIGSTOP to simulate a hung process.")
     public static final class Pause extends ClusterNodeCommand {
-        public Pause(CliSession session) {
-            super(session);
-        }
-
         @Override
-        String execute(CliSession session, LocalCluster cluster, LocalNode node) {
+        String applyTo(LocalCluster cluster, LocalNode node) {
             requireRunning(cluster.pause(node), node);
             return "Paused " + node.id() + "; '" + session.suggest("cluster resume " + node.id()) + "' resumes it.";
         }
@@ -71,12 +54,8 @@ public abstract sealed class ClusterNodeCommand implements Callable<Integer> {
     /** Resumes a paused node. */
     @Command(name = "resume", description = "Resume a paused node with SIGCONT.")
     public static final class Resume extends ClusterNodeCommand {
-        public Resume(CliSession session) {
-            super(session);
-        }
-
         @Override
-        String execute(CliSession session, LocalCluster cluster, LocalNode node) {
+        String applyTo(LocalCluster cluster, LocalNode node) {
             requireRunning(cluster.resume(node), node);
             return "Resumed " + node.id() + '.';
         }
@@ -88,12 +67,8 @@ public abstract sealed class ClusterNodeCommand implements Callable<Integer> {
         @Mixin
         private NoRestartOption restart = new NoRestartOption();
 
-        public Start(CliSession session) {
-            super(session);
-        }
-
         @Override
-        String execute(CliSession session, LocalCluster cluster, LocalNode node) {
+        String applyTo(LocalCluster cluster, LocalNode node) {
             new LocalNodeStarter(session, cluster).run(List.of(node), restart);
             return node.id() + " is running.";
         }

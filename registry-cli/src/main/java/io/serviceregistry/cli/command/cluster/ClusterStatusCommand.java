@@ -1,9 +1,7 @@
 package io.serviceregistry.cli.command.cluster;
 
 import io.serviceregistry.cli.cluster.ClusterReport;
-import io.serviceregistry.cli.command.common.CliSession;
-import io.serviceregistry.cli.local.LocalCluster;
-import io.serviceregistry.cli.local.LocalNode;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.NodeJson;
 import io.serviceregistry.cli.output.text.AccessText;
@@ -14,7 +12,6 @@ import io.serviceregistry.client.RegistryException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,10 +23,8 @@ import picocli.CommandLine.Option;
             "Exits with 0 if all members are healthy, there is one leader, and all digests match at"
                     + " the same log index. Otherwise exits with 1."
         })
-public final class ClusterStatusCommand implements Callable<Integer> {
+public final class ClusterStatusCommand extends CliCommand {
     private static final Duration INTERVAL = Duration.ofMillis(500);
-
-    private final CliSession session;
 
     @Option(
             names = "--wait",
@@ -39,18 +34,15 @@ public final class ClusterStatusCommand implements Callable<Integer> {
             description = "Wait up to this long for the cluster to become healthy. Without a value: 2m.")
     private Duration wait = Duration.ZERO;
 
-    public ClusterStatusCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         PollingDeadline deadline = PollingDeadline.of(session.clock(), wait, INTERVAL);
         while (true) {
             try (ClusterInspector inspection = inspection()) {
                 ClusterReport report = inspection.compare();
                 if (report.isHealthy() || !deadline.pause()) {
-                    return print(report, inspection.handshakeFailures());
+                    print(report, inspection.handshakeFailures());
+                    return;
                 }
             } catch (RegistryException e) {
                 if (!deadline.pause()) {
@@ -60,7 +52,7 @@ public final class ClusterStatusCommand implements Callable<Integer> {
         }
     }
 
-    private int print(ClusterReport report, List<String> handshakeFailures) {
+    private void print(ClusterReport report, List<String> handshakeFailures) {
         session.print(NodeJson.of(report), () -> {
             session.terminal().print(ClusterText.table(report));
             ClusterText.restarts(report).forEach(session.terminal()::print);
@@ -72,7 +64,7 @@ public final class ClusterStatusCommand implements Callable<Integer> {
             session.terminal()
                     .print(ClusterText.summary(report, session.terminal().style()));
         });
-        return (report.isHealthy() ? CliExitCode.OK : CliExitCode.FAILED).number();
+        exitWith((report.isHealthy() ? CliExitCode.OK : CliExitCode.FAILED).number());
     }
 
     /** Inspects the local cluster if it is the target, because its process states also reveal stopped and paused nodes. */
@@ -82,16 +74,12 @@ public final class ClusterStatusCommand implements Callable<Integer> {
             return ClusterInspector.of(session, session.localCluster());
         }
         return session.findLocalCluster()
-                .filter(cluster -> addresses(cluster).containsAll(explicit.get()))
+                .filter(cluster -> cluster.spec().grpcAddresses().containsAll(explicit.get()))
                 .filter(cluster -> cluster.isRunning()
                         || explicit.get().stream()
                                 .noneMatch(address -> ClusterInspector.isListening(
                                         address, session.options().timeout())))
                 .map(cluster -> ClusterInspector.of(session, cluster))
                 .orElseGet(() -> ClusterInspector.of(session, explicit.get()));
-    }
-
-    private static List<String> addresses(LocalCluster cluster) {
-        return cluster.spec().nodes().stream().map(LocalNode::grpcAddress).toList();
     }
 }

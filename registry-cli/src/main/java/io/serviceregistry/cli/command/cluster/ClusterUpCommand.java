@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.cluster.ClusterReport;
 import io.serviceregistry.cli.command.backup.BackupCommand;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.BesideOldOption;
 import io.serviceregistry.cli.command.option.NoRestartOption;
 import io.serviceregistry.cli.local.LocalApi;
@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,10 +44,8 @@ import picocli.CommandLine.Option;
             "--restore creates a new cluster from a backup. --recover rebuilds a cluster that has"
                     + " lost its quorum, and keeps its certificates and tokens."
         })
-public final class ClusterUpCommand implements Callable<Integer> {
+public final class ClusterUpCommand extends CliCommand {
     private static final int DEFAULT_NODES = 3;
-
-    private final CliSession session;
 
     @Option(
             names = "--nodes",
@@ -101,12 +98,8 @@ public final class ClusterUpCommand implements Callable<Integer> {
     @Mixin
     private NoRestartOption restart = new NoRestartOption();
 
-    public ClusterUpCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() throws IOException {
+    protected void execute() throws IOException {
         if (backup != null && recoverFrom != null) {
             throw new CliException(CliExitCode.USAGE, "USAGE", "--restore and --recover are mutually exclusive");
         } else if (backup != null) {
@@ -118,19 +111,19 @@ public final class ClusterUpCommand implements Callable<Integer> {
         }
         LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
         try {
-            return start(cluster);
+            start(cluster);
         } catch (AccessRefusedException e) {
             if (backup == null || cluster.spec().secure() || Boolean.FALSE.equals(tls)) {
                 throw e;
             }
             session.terminal().notice("The backup has access control enabled: restarting the cluster with --secure");
             cluster.stopAll();
-            return start(LocalCluster.findOrCreate(
+            start(LocalCluster.findOrCreate(
                     session.stateFolder(), cluster.spec().secured(), session.clock()));
         }
     }
 
-    private int start(LocalCluster cluster) {
+    private void start(LocalCluster cluster) {
         ClusterReport report =
                 new LocalNodeStarter(session, cluster).run(cluster.spec().nodes(), restart);
         ObjectNode json = NodeJson.of(report);
@@ -141,7 +134,6 @@ public final class ClusterUpCommand implements Callable<Integer> {
             }
         }
         session.print(json, () -> print(cluster, report));
-        return 0;
     }
 
     private static List<String> addresses(LocalCluster cluster, LocalApi api) {
@@ -180,10 +172,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
                     progress::step);
         }
         BackupCommand.requireSuccess(result);
-        if (!session.isJson()) {
-            session.terminal()
-                    .notice("Restored " + plan.nodeCount() + " nodes from " + file + ", cluster " + clusterId);
-        }
+        session.noticeUnlessJson("Restored " + plan.nodeCount() + " nodes from " + file + ", cluster " + clusterId);
     }
 
     private void recover(Path file) throws IOException {
@@ -199,9 +188,7 @@ public final class ClusterUpCommand implements Callable<Integer> {
         }
         results.forEach((node, result) -> {
             BackupCommand.requireSuccess(result);
-            if (!session.isJson()) {
-                session.terminal().notice(node + ": " + result.message());
-            }
+            session.noticeUnlessJson(node + ": " + result.message());
         });
     }
 

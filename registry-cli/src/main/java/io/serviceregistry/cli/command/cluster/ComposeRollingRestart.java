@@ -29,7 +29,7 @@ final class ComposeRollingRestart {
         this.recreates = recreates;
     }
 
-    int run() {
+    void run() {
         List<ComposeNode> nodes = new ArrayList<>(ComposeProjectOptions.nodes(project));
         // Wait until all nodes are healthy: stopping one while another is down could lose the quorum.
         Duration timeout = session.options().timeoutOr(DEFAULT_TIMEOUT);
@@ -49,11 +49,7 @@ final class ComposeRollingRestart {
             session.terminal().notice("  " + node.id() + " has restarted, and the cluster is healthy");
         }
         String newLeader = last.leader();
-        session.print(
-                last.json(),
-                () -> session.terminal()
-                        .print("All " + nodes.size() + " nodes were restarted; the leader is " + newLeader + "."));
-        return 0;
+        session.print(last.json(), "All " + nodes.size() + " nodes were restarted; the leader is " + newLeader + ".");
     }
 
     /** Waits until the given node reports all nodes as healthy members, and returns its report. */

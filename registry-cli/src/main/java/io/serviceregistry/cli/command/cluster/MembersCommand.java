@@ -3,15 +3,13 @@ package io.serviceregistry.cli.command.cluster;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.cluster.MembershipChangeRunner.Goal;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.Member;
 import io.serviceregistry.client.Members;
 import io.serviceregistry.client.NewMember;
-import io.serviceregistry.client.RegistryClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,20 +20,12 @@ public final class MembersCommand extends CommandGroup {
 
     /** Lists the members. */
     @Command(name = "list", description = "List the members with their addresses and current log indexes.")
-    public static final class ListAll implements Callable<Integer> {
-        private final CliSession session;
-
-        public ListAll(CliSession session) {
-            this.session = session;
-        }
+    public static final class ListAll extends CliCommand {
 
         @Override
-        public Integer call() {
-            try (RegistryClient client = session.connect()) {
-                Members members = client.listMembers();
-                session.print(json(members), () -> session.terminal().print(table(members)));
-            }
-            return 0;
+        protected void execute() {
+            Members members = session.client().listMembers();
+            session.print(json(members), () -> session.terminal().print(table(members)));
         }
 
         private static TextTable table(Members members) {
@@ -79,8 +69,7 @@ public final class MembersCommand extends CommandGroup {
                         + " caught up and is a voter, and is safe to repeat.",
                 "Waits up to --timeout if it is set, otherwise up to 10m while the cluster has a leader."
             })
-    public static final class Add implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Add extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
         private String node = "";
@@ -108,18 +97,11 @@ public final class MembersCommand extends CommandGroup {
                 description = "The node's HTTP address, if HTTP is enabled.")
         private String http = "";
 
-        public Add(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             NewMember member = new NewMember(node, grpc, peer, raft, http);
             new MembershipChangeRunner(session).run(node, Goal.VOTES, client -> client.addMember(member));
-            session.print(
-                    WriteResultJson.empty().put("member", node),
-                    () -> session.terminal().print("Added " + node + ": it is now a voter."));
-            return 0;
+            session.print(WriteResultJson.empty().put("member", node), "Added " + node + ": it is now a voter.");
         }
     }
 
@@ -132,23 +114,15 @@ public final class MembersCommand extends CommandGroup {
                         + " adds it again with the same addresses. Repeat it if it was interrupted.",
                 "Waits up to --timeout if it is set, otherwise up to 10m while the cluster has a leader."
             })
-    public static final class Replace implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Replace extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
         private String node = "";
 
-        public Replace(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             new MembershipChangeRunner(session).run(node, Goal.REPLACED, client -> client.replaceMember(node));
-            session.print(
-                    WriteResultJson.empty().put("member", node),
-                    () -> session.terminal().print("Replaced " + node + ": it is now a voter."));
-            return 0;
+            session.print(WriteResultJson.empty().put("member", node), "Replaced " + node + ": it is now a voter.");
         }
     }
 
@@ -160,23 +134,15 @@ public final class MembersCommand extends CommandGroup {
                 "Fails unless a majority of the remaining members responds. A leader transfers its"
                         + " leadership first. A removed node can rejoin only with an empty data directory."
             })
-    public static final class Remove implements Callable<Integer> {
-        private final CliSession session;
+    public static final class Remove extends CliCommand {
 
         @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
         private String node = "";
 
-        public Remove(CliSession session) {
-            this.session = session;
-        }
-
         @Override
-        public Integer call() {
+        protected void execute() {
             new MembershipChangeRunner(session).run(node, Goal.REMOVED, client -> client.removeMember(node));
-            session.print(
-                    WriteResultJson.empty().put("member", node),
-                    () -> session.terminal().print("Removed " + node + '.'));
-            return 0;
+            session.print(WriteResultJson.empty().put("member", node), "Removed " + node + '.');
         }
     }
 }

@@ -2,8 +2,8 @@ package io.serviceregistry.cli.command.cluster;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliCredentials;
-import io.serviceregistry.cli.command.common.CliSession;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.NodeJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
@@ -32,8 +31,7 @@ import picocli.CommandLine.Parameters;
             "Works without a quorum. Exits with 0 if all nodes respond and are ready, with 7 if any"
                     + " node denies access, and with 4 otherwise."
         })
-public final class NodeStatusCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class NodeStatusCommand extends CliCommand {
 
     @Parameters(
             arity = "0..*",
@@ -41,12 +39,8 @@ public final class NodeStatusCommand implements Callable<Integer> {
             description = "gRPC addresses of the nodes to query. Default: all known nodes.")
     private List<String> nodes = new ArrayList<>();
 
-    public NodeStatusCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         List<String> addresses = nodes.isEmpty() ? session.allAddresses() : nodes;
         Map<String, NodeStatus> statuses = new LinkedHashMap<>();
         Map<String, String> errors = new LinkedHashMap<>();
@@ -75,11 +69,10 @@ public final class NodeStatusCommand implements Callable<Integer> {
             session.terminal().print(NodeText.table(addresses, statuses, denied));
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
         });
-        if (!denied.isEmpty()) {
-            return CliExitCode.REFUSED.number();
-        }
+
         boolean allReady = errors.isEmpty() && statuses.values().stream().allMatch(NodeStatus::ready);
-        return (allReady ? CliExitCode.OK : CliExitCode.UNAVAILABLE).number();
+        CliExitCode readiness = allReady ? CliExitCode.OK : CliExitCode.UNAVAILABLE;
+        exitWith((denied.isEmpty() ? readiness : CliExitCode.REFUSED).number());
     }
 
     private static ObjectNode json(

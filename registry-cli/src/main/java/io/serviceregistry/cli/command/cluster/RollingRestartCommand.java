@@ -1,7 +1,7 @@
 package io.serviceregistry.cli.command.cluster;
 
 import io.serviceregistry.cli.cluster.ClusterReport;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.ComposeRestartOptions;
 import io.serviceregistry.cli.command.option.NoRestartOption;
 import io.serviceregistry.cli.compose.ComposeProject;
@@ -13,7 +13,6 @@ import io.serviceregistry.cli.output.json.NodeJson;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -29,8 +28,7 @@ import picocli.CommandLine.Mixin;
             "With --compose, restarts a Docker Compose cluster like the one in docker-compose.yml."
                     + " Uses the project in the working directory by default."
         })
-public final class RollingRestartCommand implements Callable<Integer> {
-    private final CliSession session;
+public final class RollingRestartCommand extends CliCommand {
 
     @Mixin
     private NoRestartOption restart = new NoRestartOption();
@@ -38,16 +36,12 @@ public final class RollingRestartCommand implements Callable<Integer> {
     @ArgGroup(exclusive = false)
     private @Nullable ComposeRestartOptions compose;
 
-    public RollingRestartCommand(CliSession session) {
-        this.session = session;
-    }
-
     @Override
-    public Integer call() {
+    protected void execute() {
         if (compose != null) {
-            return new ComposeRollingRestart(
-                            session, ComposeProject.find(compose.composeArguments()), compose.recreates())
+            new ComposeRollingRestart(session, ComposeProject.find(compose.composeArguments()), compose.recreates())
                     .run();
+            return;
         }
         LocalCluster cluster = session.localCluster();
         List<LocalNode> order = leaderLast(cluster);
@@ -65,9 +59,8 @@ public final class RollingRestartCommand implements Callable<Integer> {
         ClusterReport last = new LocalNodeStarter(session, cluster).awaitServing();
         session.print(
                 NodeJson.of(last),
-                () -> terminal.print("All " + order.size() + " nodes were restarted; the leader is "
-                        + last.leader().orElse("unknown") + "."));
-        return 0;
+                "All " + order.size() + " nodes were restarted; the leader is "
+                        + last.leader().orElse("unknown") + ".");
     }
 
     private List<LocalNode> leaderLast(LocalCluster cluster) {

@@ -40,6 +40,11 @@ public final class AtomicOutputFile {
             throw new CliException(
                     CliExitCode.USAGE, "IS_DIRECTORY", file + " is a directory (expected: a file in it)");
         }
+        requireReplaceable(file, overwrite);
+    }
+
+    /** Fails if the file exists and may not be overwritten. */
+    public static void requireReplaceable(Path file, boolean overwrite) {
         if (!overwrite && Files.exists(file)) {
             throw new CliException(
                     CliExitCode.USAGE, "FILE_EXISTS", file + " already exists; use --force to overwrite it");

@@ -23,6 +23,7 @@ public final class CliSession {
     private final GlobalOptions options;
     private final ProcessContext context;
     private final CredentialsResolver credentialsResolver;
+    private @Nullable RegistryClient client;
 
     /** Creates a session. The options need not be parsed yet, because they are only read when a command runs. */
     public CliSession(GlobalOptions options, ProcessContext context) {
@@ -67,6 +68,18 @@ public final class CliSession {
         }
     }
 
+    /** Prints the result of a command: the JSON in JSON mode, otherwise the line. */
+    public void print(ObjectNode json, String line) {
+        print(json, () -> terminal().print(line));
+    }
+
+    /** Prints a message to standard error, except in JSON mode. */
+    public void noticeUnlessJson(String message) {
+        if (!isJson()) {
+            terminal().notice(message);
+        }
+    }
+
     /** Prints an error to standard error, as text or JSON, and returns the exit code. */
     public int fail(ErrorReport report, Throwable thrown, boolean json) {
         if (options.isVerbose()) {
@@ -96,19 +109,32 @@ public final class CliSession {
         return new TargetAddresses(context, this).all();
     }
 
-    /** Creates a client for the nodes given by the options or the environment, or else for the running nodes of the local cluster. */
-    public RegistryClient connect() {
-        return connect(addressesForOneCall());
+    /**
+     * Returns the command's client for the nodes given by the options or the environment, or else for the running nodes of the local
+     * cluster. It is created on first use, and closed when the command finishes. Not thread-safe.
+     */
+    public RegistryClient client() {
+        if (client == null) {
+            client = connect(addressesForOneCall());
+        }
+        return client;
     }
 
-    /** Like {@link #connect()}, but uses the given call deadline instead of {@code --timeout}. */
+    void closeClient() {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+
+    /** Creates a client like {@link #client()}, with the given call deadline instead of {@code --timeout}. */
     public RegistryClient connectWithDeadline(Duration deadline) {
-        return client(addressesForOneCall(), credentialsResolver.forDefaultNodes())
+        return builder(addressesForOneCall(), credentialsResolver.forDefaultNodes())
                 .callDeadline(deadline)
                 .build();
     }
 
-    /** Returns the nodes that {@link #connect()} uses. */
+    /** Returns the nodes that {@link #client()} uses. */
     public List<String> addressesForOneCall() {
         return new TargetAddresses(context, this).running();
     }
@@ -120,12 +146,12 @@ public final class CliSession {
 
     /** Creates a client for addresses that {@link TargetAddresses} returned. Any of these nodes may serve a call. */
     public RegistryClient connect(List<String> addresses) {
-        return client(addresses, credentialsResolver.forDefaultNodes()).build();
+        return builder(addresses, credentialsResolver.forDefaultNodes()).build();
     }
 
     /** Creates a client for querying each node individually. One attempt may use the whole timeout, because there is no failover. */
     public RegistryClient connectToEach(List<String> addresses, CliCredentials credentials) {
-        return client(addresses, credentials).attemptTimeout(options.timeout()).build();
+        return builder(addresses, credentials).attemptTimeout(options.timeout()).build();
     }
 
     /** Returns the resolver that selects the TLS settings and the token for a set of nodes. */
@@ -133,12 +159,11 @@ public final class CliSession {
         return credentialsResolver;
     }
 
-    private RegistryClient.Builder client(List<String> addresses, CliCredentials credentials) {
-        RegistryClient.Builder client = RegistryClient.builder()
+    private RegistryClient.Builder builder(List<String> addresses, CliCredentials credentials) {
+        return credentials.applyTo(RegistryClient.builder()
                 .name("registryctl")
                 .addresses(addresses)
-                .callDeadline(options.timeout());
-        return credentials.applyTo(client);
+                .callDeadline(options.timeout()));
     }
 
     /** Returns the local cluster, running or stopped, or empty if none exists. */

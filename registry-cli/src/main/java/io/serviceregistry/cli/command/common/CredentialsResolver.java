@@ -56,10 +56,8 @@ public final class CredentialsResolver {
         Optional<LocalCluster> local = session.findLocalCluster()
                 .filter(cluster -> cluster.spec().tls())
                 .filter(LocalCluster::isRunning);
-        List<String> localAddresses = local.stream()
-                .flatMap(cluster -> cluster.spec().nodes().stream())
-                .map(LocalNode::grpcAddress)
-                .toList();
+        List<String> localAddresses =
+                local.map(cluster -> cluster.spec().grpcAddresses()).orElse(List.of());
         return Collections.disjoint(localAddresses, explicit)
                 ? explicit()
                 : choose(context::variable, local, localAddresses.containsAll(explicit));

@@ -1,8 +1,6 @@
 package io.serviceregistry.cli.command.common;
 
 import io.serviceregistry.cli.local.LocalCluster;
-import io.serviceregistry.cli.local.LocalClusterSpec;
-import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.local.LocalNodeProcess;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
@@ -42,10 +40,7 @@ final class TargetAddresses {
 
     /** Returns the addresses for a long-lived client. Stopped nodes of a local cluster are included, because they may come back. */
     List<String> all() {
-        return findExplicit().orElseGet(() -> {
-            LocalClusterSpec plan = localCluster().spec();
-            return plan.nodes().stream().map(LocalNode::grpcAddress).toList();
-        });
+        return findExplicit().orElseGet(() -> localCluster().spec().grpcAddresses());
     }
 
     /** Returns the addresses from {@code --address} or {@code REGISTRY_ADDRESSES}, or empty if neither is set. */

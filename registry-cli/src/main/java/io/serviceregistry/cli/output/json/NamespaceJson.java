@@ -12,7 +12,7 @@ public final class NamespaceJson {
 
     /** Returns the output of {@code namespaces}. */
     public static ObjectNode of(AnswerHeader header, List<NamespaceSummary> summaries) {
-        ObjectNode json = ServiceJson.header(header);
+        ObjectNode json = ServiceJson.putHeader(WriteResultJson.empty(), header);
         ArrayNode namespaces = json.putArray("namespaces");
         for (NamespaceSummary summary : summaries) {
             namespaces

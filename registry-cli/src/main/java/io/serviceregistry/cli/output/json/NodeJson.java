@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.DigestAtIndex;
 import io.serviceregistry.cli.cluster.MemberReport;
 import io.serviceregistry.cli.local.SupervisorState;
 import io.serviceregistry.cli.output.text.AccessText;
@@ -11,6 +12,7 @@ import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.StateAgreement;
 import io.serviceregistry.client.TlsStatus;
 import java.util.Locale;
+import java.util.Objects;
 
 /** Formats the status of nodes as JSON for {@code cluster status} and {@code status}. */
 public final class NodeJson {
@@ -29,37 +31,20 @@ public final class NodeJson {
             node.put("http", member.descriptor().http());
             node.put("peer", member.descriptor().peer());
             node.put("healthy", member.healthy());
-            node.put(
-                    "revision",
-                    member.position() == null ? null : member.position().revision());
-            node.put(
-                    "digest",
-                    member.position() == null ? null : member.position().digest());
+            DigestAtIndex position = member.position();
+            node.put("revision", position == null ? null : position.revision());
+            node.put("digest", position == null ? null : position.digest());
             SupervisorState restarts = member.descriptor().restarts();
             node.put("restarts", restarts == null ? null : restarts.count());
-            putConsistency(node, member);
-            putLevels(node, member);
-            node.set("tls", member.status() == null ? null : tls(member.status().tls()));
-            node.put(
-                    "access",
-                    member.status() == null
-                            ? null
-                            : AccessText.modeName(member.status().accessMode()));
+            NodeStatus status = member.status();
+            node.put("agreed_index", status == null ? null : status.agreement().agreedIndex());
+            node.put("differs", status == null ? null : status.agreement().divergence() != null);
+            node.put("feature_level", status == null ? null : status.featureLevel());
+            node.put("supported_feature_level", status == null ? null : status.supportedFeatureLevel());
+            node.set("tls", status == null ? null : tls(status.tls()));
+            node.put("access", status == null ? null : AccessText.modeName(status.accessMode()));
         }
         return json;
-    }
-
-    private static void putConsistency(ObjectNode node, MemberReport member) {
-        StateAgreement agreement =
-                member.status() == null ? null : member.status().agreement();
-        node.put("agreed_index", agreement == null ? null : agreement.agreedIndex());
-        node.put("differs", agreement == null ? null : agreement.divergence() != null);
-    }
-
-    private static void putLevels(ObjectNode node, MemberReport member) {
-        NodeStatus status = member.status();
-        node.put("feature_level", status == null ? null : status.featureLevel());
-        node.put("supported_feature_level", status == null ? null : status.supportedFeatureLevel());
     }
 
     /** Returns the entry of one node in the output of {@code status}. */
@@ -125,11 +110,7 @@ public final class NodeJson {
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("mode", tls.mode().name().toLowerCase(Locale.ROOT))
-                .put(
-                        "certificate_expires_at",
-                        tls.certificateExpiresAt() == null
-                                ? null
-                                : tls.certificateExpiresAt().toString())
+                .put("certificate_expires_at", Objects.toString(tls.certificateExpiresAt(), null))
                 .put("plaintext_beyond_loopback", tls.plaintextBeyondLoopback());
     }
 }

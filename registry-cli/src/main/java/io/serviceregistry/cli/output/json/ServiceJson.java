@@ -48,14 +48,8 @@ public final class ServiceJson {
         return json;
     }
 
-    /** Returns a new JSON object with the revision, log index, node and age from a response header. */
-    static ObjectNode header(AnswerHeader header) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        putHeader(json, header);
-        return json;
-    }
-
-    private static void putHeader(ObjectNode json, AnswerHeader header) {
+    /** Adds the revision, log index, node and age from a response header, and returns {@code json}. */
+    static ObjectNode putHeader(ObjectNode json, AnswerHeader header) {
         json.put("revision", header.revision());
         json.put("log_index", header.logIndex());
         json.put("node", header.nodeId());
@@ -65,5 +59,6 @@ public final class ServiceJson {
         if (header.isAgeUnknown()) {
             json.put("age_unknown", true);
         }
+        return json;
     }
 }

@@ -9,6 +9,7 @@ import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.WatchedInstances;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** Formats the output of {@code watch} as one JSON object per line: {@code {"synced": ...}}, then {@code {"event": ...}}. */
 public final class WatchJson {
@@ -36,11 +37,7 @@ public final class WatchJson {
             json.put("service", event.key().service());
             json.put("instance_id", event.key().instanceId());
             json.put("reason", event.reason().name());
-            json.put(
-                    "previous_status",
-                    event.previousStatus() == null
-                            ? null
-                            : event.previousStatus().name());
+            json.put("previous_status", Objects.toString(event.previousStatus(), null));
             json.put("from_revision", changes.fromRevision());
             json.put("to_revision", changes.toRevision());
             json.put("coalesced", changes.coalesced());

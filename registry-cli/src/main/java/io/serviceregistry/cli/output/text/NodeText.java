@@ -5,6 +5,7 @@ import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.cli.output.TextTone;
 import io.serviceregistry.client.NodeStatus;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,41 +13,37 @@ import java.util.Set;
 
 /** Formats the status that nodes report about themselves as human-readable text. */
 public final class NodeText {
+    private static final String[] COLUMNS = {
+        "ADDRESS",
+        "NODE",
+        "ROLE",
+        "READY",
+        "TERM",
+        "LOG INDEX",
+        "REVISION",
+        "SERVICES",
+        "INSTANCES",
+        "LEASES",
+        "UPTIME",
+        "VERSION",
+        "LEVEL"
+    };
+    private static final int READY_COLUMN = 3;
+
     private NodeText() {}
 
     /** Returns a table with one row per address. A node that did not respond is shown as not ready. */
     public static TextTable table(List<String> addresses, Map<String, NodeStatus> statuses, Set<String> denied) {
-        TextTable table = new TextTable(
-                "ADDRESS",
-                "NODE",
-                "ROLE",
-                "READY",
-                "TERM",
-                "LOG INDEX",
-                "REVISION",
-                "SERVICES",
-                "INSTANCES",
-                "LEASES",
-                "UPTIME",
-                "VERSION",
-                "LEVEL");
+        TextTable table = new TextTable(COLUMNS);
         for (String address : addresses) {
             NodeStatus status = statuses.get(address);
             if (status == null) {
-                table.row(
-                        Cell.of(address),
-                        Cell.of("-"),
-                        Cell.of("-"),
-                        new Cell(denied.contains(address) ? "refuses this caller" : "no answer", TextTone.BAD),
-                        Cell.of("-"),
-                        Cell.of("-"),
-                        Cell.of("-"),
-                        Cell.of("-"),
-                        Cell.of("-"),
-                        Cell.of("-"),
-                        Cell.of("-"),
-                        Cell.of("-"),
-                        Cell.of("-"));
+                Cell[] row = new Cell[COLUMNS.length];
+                Arrays.fill(row, Cell.of("-"));
+                row[0] = Cell.of(address);
+                row[READY_COLUMN] =
+                        new Cell(denied.contains(address) ? "refuses this caller" : "no answer", TextTone.BAD);
+                table.row(row);
                 continue;
             }
             table.row(
