@@ -54,7 +54,7 @@ public final class InstanceWatch implements AutoCloseable {
      * @throws IllegalStateException if this watch is closed
      */
     public WatchedInstances awaitSynced(Duration timeout) {
-        WatchSyncAwaiter.awaitSynced(kept, timeout);
+        BlockingWaits.awaitSynced(kept, timeout);
         return current();
     }
 

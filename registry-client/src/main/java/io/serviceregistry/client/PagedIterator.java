@@ -1,10 +1,13 @@
 package io.serviceregistry.client;
 
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Spliterators;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * Iterates over the items of a paginated result, fetching the next page when the current one is exhausted. Not thread-safe.
@@ -12,45 +15,43 @@ import org.jspecify.annotations.Nullable;
  * @param <P> the page type
  * @param <T> the item type
  */
-abstract class PagedIterator<P, T> implements Iterator<T> {
-
-    private final String firstToken;
+final class PagedIterator<P, T> implements Iterator<T> {
     private final Function<String, P> fetch;
-    private @Nullable P page;
-    private int next;
+    private final Function<P, List<T>> items;
+    private final Function<P, String> nextToken;
+    private Iterator<T> page = Collections.emptyIterator();
+    private String token;
+    private boolean morePages = true;
 
-    /** Creates an iterator that calls {@code fetch} with a page token to load each page. */
-    PagedIterator(String firstToken, Function<String, P> fetch) {
-        this.firstToken = firstToken;
+    /** Creates an iterator that calls {@code fetch} with a page token to load each page. The last page has an empty next token. */
+    PagedIterator(
+            String firstToken, Function<String, P> fetch, Function<P, List<T>> items, Function<P, String> nextToken) {
+        this.token = firstToken;
         this.fetch = fetch;
+        this.items = items;
+        this.nextToken = nextToken;
     }
 
-    abstract List<T> contents(P page);
-
-    /** Returns the token of the next page, or an empty string if {@code page} is the last. */
-    abstract String nextToken(P page);
+    Stream<T> stream() {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(this, 0), false);
+    }
 
     @Override
-    public final boolean hasNext() {
-        P current = page == null ? fetchPage(firstToken) : page;
-        while (next >= contents(current).size() && !nextToken(current).isEmpty()) {
-            current = fetchPage(nextToken(current));
+    public boolean hasNext() {
+        while (!page.hasNext() && morePages) {
+            P fetched = fetch.apply(token);
+            page = items.apply(fetched).iterator();
+            token = nextToken.apply(fetched);
+            morePages = !token.isEmpty();
         }
-        return next < contents(current).size();
+        return page.hasNext();
     }
 
     @Override
-    public final T next() {
-        if (!hasNext() || page == null) {
+    public T next() {
+        if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        return contents(page).get(next++);
-    }
-
-    private P fetchPage(String token) {
-        P fetched = fetch.apply(token);
-        page = fetched;
-        next = 0;
-        return fetched;
+        return page.next();
     }
 }

@@ -75,7 +75,7 @@ public final class Registration implements AutoCloseable {
                             timeout.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw InterruptedCalls.toException(false, e);
+            throw BlockingWaits.interrupted(false, e);
         }
         return registeredOrThrow(state, " after " + timeout.toMillis() + " ms");
     }
@@ -107,7 +107,7 @@ public final class Registration implements AutoCloseable {
         if (refusal.isPresent()) {
             throw refusal.get();
         }
-        throw AwaitTimeouts.toException(
+        throw BlockingWaits.timedOut(
                 spec().key() + " is not registered" + when, kept.lastFailure().orElse(null));
     }
 

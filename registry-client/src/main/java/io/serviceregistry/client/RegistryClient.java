@@ -12,13 +12,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * preserves the interrupt status, but the request is not cancelled.
  */
 public final class RegistryClient implements AutoCloseable {
+
+    private static final int DEFAULT_PAGE_SIZE = 1_000; // instances; a few hundred kilobytes
 
     private final ClientRuntime runtime;
     private final AsyncRegistryClient async;
@@ -197,8 +197,13 @@ public final class RegistryClient implements AutoCloseable {
      * stream is for one use by one thread, and throws a {@link RegistryException} if a page cannot be fetched.
      */
     public Stream<Instance> allInstances(ServiceQuery query) {
-        return StreamSupport.stream(
-                Spliterators.spliteratorUnknownSize(new InstanceIterator(query, this::discover), 0), false);
+        ServiceQuery paged = query.page().limit() == 0 ? query.withLimit(DEFAULT_PAGE_SIZE) : query;
+        return new PagedIterator<>(
+                        query.page().token(),
+                        token -> discover(paged.withPageToken(token)),
+                        ServiceInstances::instances,
+                        ServiceInstances::nextPageToken)
+                .stream();
     }
 
     /**
@@ -229,8 +234,12 @@ public final class RegistryClient implements AutoCloseable {
      * different revisions. The stream is for one use by one thread, and throws a {@link RegistryException} if a page cannot be fetched.
      */
     public Stream<ServiceSummary> allServices(ServicesQuery query) {
-        return StreamSupport.stream(
-                Spliterators.spliteratorUnknownSize(new ServiceIterator(query, this::listServices), 0), false);
+        return new PagedIterator<>(
+                        query.pageToken(),
+                        token -> listServices(query.withPageToken(token)),
+                        ServicePage::services,
+                        ServicePage::nextPageToken)
+                .stream();
     }
 
     /** Returns one page of the namespaces that have at least one instance, sorted by name. */
@@ -466,7 +475,7 @@ public final class RegistryClient implements AutoCloseable {
             throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw InterruptedCalls.toException(write, e);
+            throw BlockingWaits.interrupted(write, e);
         }
     }
 

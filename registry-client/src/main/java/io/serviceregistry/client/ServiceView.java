@@ -66,7 +66,7 @@ public final class ServiceView implements AutoCloseable {
      * @throws IllegalStateException if this view is closed
      */
     public ServiceSnapshot awaitSynced(Duration timeout) {
-        WatchSyncAwaiter.awaitSynced(kept.watch(), timeout);
+        BlockingWaits.awaitSynced(kept.watch(), timeout);
         return current();
     }
 

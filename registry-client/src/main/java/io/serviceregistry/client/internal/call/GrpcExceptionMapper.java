@@ -219,29 +219,24 @@ public final class GrpcExceptionMapper {
             return false;
         }
         return switch (failure.status().getCode()) {
-            case UNIMPLEMENTED ->
-                !lacksAccessService(failure) && !lacksReportCheck(failure) && !lacksReplaceMember(failure);
+            case UNIMPLEMENTED -> findMissingFeature(failure).isEmpty();
             case UNAVAILABLE -> false; // sent by a proxy whose node is unreachable
             default -> isPlainHttpResponse(failure) || isNotHttp2(failure);
         };
     }
 
-    private static boolean lacksAccessService(AttemptFailure failure) {
-        return lacks(failure, AccessServiceGrpc.SERVICE_NAME);
-    }
-
-    private static boolean lacksReportCheck(AttemptFailure failure) {
-        return lacks(failure, RegistrationServiceGrpc.getReportCheckMethod().getFullMethodName());
-    }
-
-    private static boolean lacksReplaceMember(AttemptFailure failure) {
-        return lacks(failure, AdminServiceGrpc.getReplaceMemberMethod().getFullMethodName());
-    }
-
-    /** Returns true if the server does not implement the named service or method. gRPC puts the name in the description. */
-    private static boolean lacks(AttemptFailure failure, String name) {
-        return failure.status().getCode() == Status.Code.UNIMPLEMENTED
-                && description(failure).contains(name);
+    /** Describes the feature that an older node lacks, if that caused the failure. gRPC puts the RPC's name in the description. */
+    private static Optional<String> findMissingFeature(AttemptFailure failure) {
+        String text = failure.status().getCode() == Status.Code.UNIMPLEMENTED ? description(failure) : "";
+        if (text.contains(AccessServiceGrpc.SERVICE_NAME)) {
+            return Optional.of("supports neither access control nor history");
+        }
+        if (text.contains(RegistrationServiceGrpc.SERVICE_NAME + "/ReportCheck")) {
+            return Optional.of("accepts check results only in updates");
+        }
+        return text.contains(AdminServiceGrpc.SERVICE_NAME + "/ReplaceMember")
+                ? Optional.of("cannot replace a member: remove the member, then add it")
+                : Optional.empty();
     }
 
     /** Detects an HTTP response without a gRPC status, by the text of gRPC's error. */
@@ -261,14 +256,9 @@ public final class GrpcExceptionMapper {
     }
 
     private static String text(AttemptFailure failure) {
-        if (lacksAccessService(failure)) {
-            return "the node runs an older version, which supports neither access control nor history";
-        }
-        if (lacksReportCheck(failure)) {
-            return "the node runs an older version, which accepts check results only in updates";
-        }
-        if (lacksReplaceMember(failure)) {
-            return "the node runs an older version, which cannot replace a member: remove the member, then add it";
+        Optional<String> missing = findMissingFeature(failure);
+        if (missing.isPresent()) {
+            return "the node runs an older version, which " + missing.get();
         }
         return isNotARegistryNode(failure)
                 ? "the server is not a registry node ("

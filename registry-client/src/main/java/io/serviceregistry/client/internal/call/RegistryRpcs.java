@@ -1,10 +1,35 @@
 package io.serviceregistry.client.internal.call;
 
+import static io.serviceregistry.proto.v1.AccessServiceGrpc.getListGrantsMethod;
+import static io.serviceregistry.proto.v1.AccessServiceGrpc.getListHistoryMethod;
+import static io.serviceregistry.proto.v1.AccessServiceGrpc.getListMissingRightsMethod;
+import static io.serviceregistry.proto.v1.AccessServiceGrpc.getRevokeGrantMethod;
+import static io.serviceregistry.proto.v1.AccessServiceGrpc.getSetAccessModeMethod;
+import static io.serviceregistry.proto.v1.AccessServiceGrpc.getSetGrantMethod;
+import static io.serviceregistry.proto.v1.AccessServiceGrpc.getWhoAmIMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getAddMemberMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getClearOverrideMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getListMembersMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getListOverridesMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getReleaseHoldMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getRemoveMemberMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getReplaceMemberMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getSetOverrideMethod;
+import static io.serviceregistry.proto.v1.AdminServiceGrpc.getTransferLeadershipMethod;
+import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getDiscoverMethod;
+import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getGetInstanceMethod;
+import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getListNamespacesMethod;
+import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getListServicesMethod;
+import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getDeregisterMethod;
+import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getRegisterMethod;
+import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getRenewMethod;
+import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getReportCheckMethod;
+import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getUpdateMethod;
+
+import io.grpc.MethodDescriptor;
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.AddMemberResponse;
-import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.ClearOverrideRequest;
 import io.serviceregistry.proto.v1.ClearOverrideResponse;
 import io.serviceregistry.proto.v1.Consistency;
@@ -12,7 +37,6 @@ import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
-import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
@@ -32,7 +56,6 @@ import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
-import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.ReleaseHoldRequest;
 import io.serviceregistry.proto.v1.ReleaseHoldResponse;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
@@ -44,6 +67,7 @@ import io.serviceregistry.proto.v1.ReplaceMemberResponse;
 import io.serviceregistry.proto.v1.ReportCheckRequest;
 import io.serviceregistry.proto.v1.ReportCheckResponse;
 import io.serviceregistry.proto.v1.RequestId;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.RevokeGrantResponse;
 import io.serviceregistry.proto.v1.SetAccessModeRequest;
@@ -63,6 +87,7 @@ import io.serviceregistry.proto.v1.WhoAmIResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +97,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Futures fail with {@link io.serviceregistry.client.RegistryException}.
  */
 public final class RegistryRpcs implements RegistrationRpcs {
+
+    /** The consistency of RPCs that have no read options, and that any node serves from its own state. */
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(Consistency.CONSISTENCY_LOCAL)
+            .build();
 
     private final CallExecutor caller;
     private final RequestIdAllocator ids;
@@ -90,250 +120,154 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     /** Registers an instance, using a new request id. */
     public CompletableFuture<RegisterResponse> register(RegisterRequest.Builder request) {
-        return withRequestId(
-                (id, limits) -> send(register(request.setRequestId(id).build()), limits));
+        return writeWithId(getRegisterMethod(), id -> request.setRequestId(id).build(), RegisterResponse::getHeader);
     }
 
     @Override
     public CompletableFuture<RegisterResponse> registerAs(RegisterRequest request) {
-        return send(register(request), limits());
+        return write(getRegisterMethod(), request, RegisterResponse::getHeader, limits());
     }
 
     /** Renews leases. Renewal is idempotent, so it needs no request id. */
     public CompletableFuture<RenewResponse> renew(RenewRequest request) {
-        return send(
-                new CallSpec<>(
-                        RegistrationServiceGrpc.getRenewMethod(),
-                        request,
-                        CallKind.REPEATABLE_WRITE,
-                        RenewResponse::getHeader),
-                limits());
+        return write(getRenewMethod(), request, RenewResponse::getHeader, limits());
     }
 
     /** Updates an instance, using a new request id. */
     public CompletableFuture<UpdateResponse> update(UpdateRequest.Builder request) {
-        return withRequestId(
-                (id, limits) -> send(update(request.setRequestId(id).build()), limits));
+        return writeWithId(getUpdateMethod(), id -> request.setRequestId(id).build(), UpdateResponse::getHeader);
     }
 
     /** Reports the result of one health check. */
     public CompletableFuture<ReportCheckResponse> reportCheck(ReportCheckRequest.Builder request) {
-        return withRequestId((id, limits) -> send(
-                new CallSpec<>(
-                        RegistrationServiceGrpc.getReportCheckMethod(),
-                        request.setRequestId(id).build(),
-                        CallKind.REPEATABLE_WRITE,
-                        ReportCheckResponse::getHeader),
-                limits));
+        return writeWithId(
+                getReportCheckMethod(), id -> request.setRequestId(id).build(), ReportCheckResponse::getHeader);
     }
 
     @Override
     public CompletableFuture<UpdateResponse> updateAs(UpdateRequest request) {
-        return send(update(request), limits());
+        return write(getUpdateMethod(), request, UpdateResponse::getHeader, limits());
     }
 
     @Override
     public CompletableFuture<DeregisterResponse> deregister(DeregisterRequest.Builder request) {
-        return withRequestId((id, limits) -> send(
-                new CallSpec<>(
-                        RegistrationServiceGrpc.getDeregisterMethod(),
-                        request.setRequestId(id).build(),
-                        CallKind.REPEATABLE_WRITE,
-                        DeregisterResponse::getHeader),
-                limits));
+        return writeWithId(
+                getDeregisterMethod(), id -> request.setRequestId(id).build(), DeregisterResponse::getHeader);
     }
 
     /** Returns the instances of a service. */
     public CompletableFuture<DiscoverResponse> discover(DiscoverRequest request) {
-        CallSpec<DiscoverRequest, DiscoverResponse> call = new CallSpec<>(
-                DiscoveryServiceGrpc.getDiscoverMethod(), request, CallKind.READ, DiscoverResponse::getHeader);
-        return send(call.upToDateIf(response -> isLinearizable(request.getRead())), limits());
+        return read(getDiscoverMethod(), request, request.getRead(), DiscoverResponse::getHeader);
     }
 
     @Override
     public CompletableFuture<GetInstanceResponse> getInstance(GetInstanceRequest request) {
-        CallSpec<GetInstanceRequest, GetInstanceResponse> call = new CallSpec<>(
-                DiscoveryServiceGrpc.getGetInstanceMethod(), request, CallKind.READ, GetInstanceResponse::getHeader);
-        return send(call.upToDateIf(response -> isLinearizable(request.getRead())), limits());
+        return read(getGetInstanceMethod(), request, request.getRead(), GetInstanceResponse::getHeader);
     }
 
     public CompletableFuture<ListServicesResponse> listServices(ListServicesRequest request) {
-        CallSpec<ListServicesRequest, ListServicesResponse> call = new CallSpec<>(
-                DiscoveryServiceGrpc.getListServicesMethod(), request, CallKind.READ, ListServicesResponse::getHeader);
-        return send(call.upToDateIf(response -> isLinearizable(request.getRead())), limits());
+        return read(getListServicesMethod(), request, request.getRead(), ListServicesResponse::getHeader);
     }
 
     public CompletableFuture<ListNamespacesResponse> listNamespaces(ListNamespacesRequest request) {
-        CallSpec<ListNamespacesRequest, ListNamespacesResponse> call = new CallSpec<>(
-                DiscoveryServiceGrpc.getListNamespacesMethod(),
-                request,
-                CallKind.READ,
-                ListNamespacesResponse::getHeader);
-        return send(call.upToDateIf(response -> isLinearizable(request.getRead())), limits());
+        return read(getListNamespacesMethod(), request, request.getRead(), ListNamespacesResponse::getHeader);
     }
 
     /** Returns the status of the node at {@code address}, or of any node if it is null. */
     public CompletableFuture<StatusResponse> status(@Nullable String address) {
         CallSpec<StatusRequest, StatusResponse> call = RequestTimestamper.statusCall();
-        return send(address == null ? call : call.pinnedTo(address), limits());
+        return caller.call(address == null ? call : call.pinnedTo(address), limits());
     }
 
     public CompletableFuture<ListMembersResponse> listMembers() {
-        CallSpec<ListMembersRequest, ListMembersResponse> call = new CallSpec<>(
-                AdminServiceGrpc.getListMembersMethod(),
-                ListMembersRequest.getDefaultInstance(),
-                CallKind.READ,
-                ListMembersResponse::getHeader);
-        return send(call.upToDateIf(response -> false), limits());
+        return read(
+                getListMembersMethod(), ListMembersRequest.getDefaultInstance(), LOCAL, ListMembersResponse::getHeader);
     }
 
     /** Adds a cluster member. Idempotent. A single attempt may use the whole deadline. */
     public CompletableFuture<AddMemberResponse> addMember(AddMemberRequest request) {
-        return sendWithoutAttemptTimeout(new CallSpec<>(
-                AdminServiceGrpc.getAddMemberMethod(),
-                request,
-                CallKind.REPEATABLE_WRITE,
-                AddMemberResponse::getHeader));
+        return changeCluster(getAddMemberMethod(), request, CallKind.REPEATABLE_WRITE, AddMemberResponse::getHeader);
     }
 
     /** Removes a cluster member. Not retried once it may have succeeded. A single attempt may use the whole deadline. */
     public CompletableFuture<RemoveMemberResponse> removeMember(RemoveMemberRequest request) {
-        return sendWithoutAttemptTimeout(new CallSpec<>(
-                AdminServiceGrpc.getRemoveMemberMethod(),
-                request,
-                CallKind.SINGLE_WRITE,
-                RemoveMemberResponse::getHeader));
+        return changeCluster(getRemoveMemberMethod(), request, CallKind.SINGLE_WRITE, RemoveMemberResponse::getHeader);
     }
 
     /** Replaces a member's disk. Not retried once it may have succeeded, as the retry would be rejected. */
     public CompletableFuture<ReplaceMemberResponse> replaceMember(ReplaceMemberRequest request) {
-        return sendWithoutAttemptTimeout(new CallSpec<>(
-                AdminServiceGrpc.getReplaceMemberMethod(),
-                request,
-                CallKind.SINGLE_WRITE,
-                ReplaceMemberResponse::getHeader));
+        return changeCluster(
+                getReplaceMemberMethod(), request, CallKind.SINGLE_WRITE, ReplaceMemberResponse::getHeader);
     }
 
     /** Transfers leadership. Has no request id, so it is not retried once it may have succeeded. */
     public CompletableFuture<TransferLeadershipResponse> transferLeadership(TransferLeadershipRequest request) {
-        CallSpec<TransferLeadershipRequest, TransferLeadershipResponse> call = new CallSpec<>(
-                AdminServiceGrpc.getTransferLeadershipMethod(),
-                request,
-                CallKind.SINGLE_WRITE,
-                TransferLeadershipResponse::getHeader);
-        return sendWithoutAttemptTimeout(call);
-    }
-
-    /** Sends a call whose attempts may each use the whole deadline, because an election takes longer than a write. */
-    private <Q, R> CompletableFuture<R> sendWithoutAttemptTimeout(CallSpec<Q, R> call) {
-        CallTimeLimits limits = limits();
-        return caller.call(call, new CallTimeLimits(limits.startNanos(), limits.deadlineAtNanos(), deadline.toNanos()));
+        return changeCluster(
+                getTransferLeadershipMethod(), request, CallKind.SINGLE_WRITE, TransferLeadershipResponse::getHeader);
     }
 
     /** Sets a status override, using a new request id. */
     public CompletableFuture<SetOverrideResponse> setOverride(SetOverrideRequest.Builder request) {
-        return withRequestId((id, limits) -> send(
-                new CallSpec<>(
-                        AdminServiceGrpc.getSetOverrideMethod(),
-                        request.setRequestId(id).build(),
-                        CallKind.REPEATABLE_WRITE,
-                        SetOverrideResponse::getHeader),
-                limits));
+        return writeWithId(
+                getSetOverrideMethod(), id -> request.setRequestId(id).build(), SetOverrideResponse::getHeader);
     }
 
     /** Clears a status override, using a new request id. */
     public CompletableFuture<ClearOverrideResponse> clearOverride(ClearOverrideRequest.Builder request) {
-        return withRequestId((id, limits) -> send(
-                new CallSpec<>(
-                        AdminServiceGrpc.getClearOverrideMethod(),
-                        request.setRequestId(id).build(),
-                        CallKind.REPEATABLE_WRITE,
-                        ClearOverrideResponse::getHeader),
-                limits));
+        return writeWithId(
+                getClearOverrideMethod(), id -> request.setRequestId(id).build(), ClearOverrideResponse::getHeader);
     }
 
     public CompletableFuture<ListOverridesResponse> listOverrides(ListOverridesRequest request) {
-        CallSpec<ListOverridesRequest, ListOverridesResponse> call = new CallSpec<>(
-                AdminServiceGrpc.getListOverridesMethod(), request, CallKind.READ, ListOverridesResponse::getHeader);
-        return send(call.upToDateIf(response -> isLinearizable(request.getRead())), limits());
+        return read(getListOverridesMethod(), request, request.getRead(), ListOverridesResponse::getHeader);
     }
 
     /** Releases a service from self-preservation, using a new request id. */
     public CompletableFuture<ReleaseHoldResponse> releaseHold(ReleaseHoldRequest.Builder request) {
-        return withRequestId((id, limits) -> send(
-                new CallSpec<>(
-                        AdminServiceGrpc.getReleaseHoldMethod(),
-                        request.setRequestId(id).build(),
-                        CallKind.REPEATABLE_WRITE,
-                        ReleaseHoldResponse::getHeader),
-                limits));
+        return writeWithId(
+                getReleaseHoldMethod(), id -> request.setRequestId(id).build(), ReleaseHoldResponse::getHeader);
     }
 
     /** Returns this client's identity and permissions, as seen by the registry. */
     public CompletableFuture<WhoAmIResponse> whoAmI() {
-        CallSpec<WhoAmIRequest, WhoAmIResponse> call = new CallSpec<>(
-                AccessServiceGrpc.getWhoAmIMethod(),
-                WhoAmIRequest.getDefaultInstance(),
-                CallKind.READ,
-                WhoAmIResponse::getHeader);
-        return send(call.upToDateIf(response -> false), limits());
+        return read(getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), LOCAL, WhoAmIResponse::getHeader);
     }
 
     /** Creates or replaces an access grant. */
     public CompletableFuture<SetGrantResponse> setGrant(SetGrantRequest.Builder request) {
-        return withRequestId((id, limits) -> send(
-                new CallSpec<>(
-                        AccessServiceGrpc.getSetGrantMethod(),
-                        request.setRequestId(id).build(),
-                        CallKind.REPEATABLE_WRITE,
-                        SetGrantResponse::getHeader),
-                limits));
+        return writeWithId(getSetGrantMethod(), id -> request.setRequestId(id).build(), SetGrantResponse::getHeader);
     }
 
     /** Revokes an access grant. Revoking the grant of a token invalidates the token. */
     public CompletableFuture<RevokeGrantResponse> revokeGrant(RevokeGrantRequest.Builder request) {
-        return withRequestId((id, limits) -> send(
-                new CallSpec<>(
-                        AccessServiceGrpc.getRevokeGrantMethod(),
-                        request.setRequestId(id).build(),
-                        CallKind.REPEATABLE_WRITE,
-                        RevokeGrantResponse::getHeader),
-                limits));
+        return writeWithId(
+                getRevokeGrantMethod(), id -> request.setRequestId(id).build(), RevokeGrantResponse::getHeader);
     }
 
     /** Returns a page of access grants, the first page if the page token is empty. */
     public CompletableFuture<ListGrantsResponse> listGrants(ListGrantsRequest request) {
-        CallSpec<ListGrantsRequest, ListGrantsResponse> call = new CallSpec<>(
-                AccessServiceGrpc.getListGrantsMethod(), request, CallKind.READ, ListGrantsResponse::getHeader);
-        return send(call.upToDateIf(response -> isLinearizable(request.getRead())), limits());
+        return read(getListGrantsMethod(), request, request.getRead(), ListGrantsResponse::getHeader);
     }
 
     /** Turns the enforcement of access control on or off. */
     public CompletableFuture<SetAccessModeResponse> setAccessMode(SetAccessModeRequest.Builder request) {
-        return withRequestId((id, limits) -> send(
-                new CallSpec<>(
-                        AccessServiceGrpc.getSetAccessModeMethod(),
-                        request.setRequestId(id).build(),
-                        CallKind.REPEATABLE_WRITE,
-                        SetAccessModeResponse::getHeader),
-                limits));
+        return writeWithId(
+                getSetAccessModeMethod(), id -> request.setRequestId(id).build(), SetAccessModeResponse::getHeader);
     }
 
     /** Lists the callers that lacked a permission at the node at "host:port". Each node tracks only its own callers. */
     public CompletableFuture<ListMissingRightsResponse> listMissingRights(String address) {
-        CallSpec<ListMissingRightsRequest, ListMissingRightsResponse> call = new CallSpec<>(
-                AccessServiceGrpc.getListMissingRightsMethod(),
+        var call = new CallSpec<>(
+                getListMissingRightsMethod(),
                 ListMissingRightsRequest.getDefaultInstance(),
                 CallKind.READ,
                 ListMissingRightsResponse::getHeader);
-        return send(call.upToDateIf(response -> false).pinnedTo(address), limits());
+        return caller.call(call.upToDateIf(response -> false).pinnedTo(address), limits());
     }
 
     /** Returns a page of a service's change history, with the caller and the reason of each change. */
     public CompletableFuture<ListHistoryResponse> listHistory(ListHistoryRequest request) {
-        CallSpec<ListHistoryRequest, ListHistoryResponse> call = new CallSpec<>(
-                AccessServiceGrpc.getListHistoryMethod(), request, CallKind.READ, ListHistoryResponse::getHeader);
-        return send(call.upToDateIf(response -> isLinearizable(request.getRead())), limits());
+        return read(getListHistoryMethod(), request, request.getRead(), ListHistoryResponse::getHeader);
     }
 
     @Override
@@ -351,46 +285,41 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return caller.lastFailure();
     }
 
-    private interface RequestSender<R> {
-        CompletableFuture<R> send(RequestId id, CallTimeLimits limits);
+    /** Sends a read. Its response proves that the node is up to date only if the read is linearizable. */
+    private <Q, R> CompletableFuture<R> read(
+            MethodDescriptor<Q, R> method, Q request, ReadOptions read, Function<R, ResponseHeader> header) {
+        boolean linearizable = read.getConsistency() == Consistency.CONSISTENCY_LINEARIZABLE
+                || read.getConsistency() == Consistency.CONSISTENCY_UNSPECIFIED;
+        CallSpec<Q, R> call = new CallSpec<>(method, request, CallKind.READ, header);
+        return caller.call(call.upToDateIf(response -> linearizable), limits());
     }
 
-    private <R> CompletableFuture<R> withRequestId(RequestSender<R> request) {
+    /** Sends a write that is safe to repeat, because it is idempotent or has a request id. */
+    private <Q, R> CompletableFuture<R> write(
+            MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header, CallTimeLimits limits) {
+        return caller.call(new CallSpec<>(method, request, CallKind.REPEATABLE_WRITE, header), limits);
+    }
+
+    /** Sends a write with a new request id, and releases the id when the call completes. */
+    private <Q, R> CompletableFuture<R> writeWithId(
+            MethodDescriptor<Q, R> method, Function<RequestId, Q> request, Function<R, ResponseHeader> header) {
         CallTimeLimits limits = limits(); // the deadline includes fetching the registry time
         return stamps.stamp(limits).thenCompose(stampMillis -> {
             RequestId id = ids.next(stampMillis);
-            return request.send(id, limits).whenComplete((response, error) -> ids.release(id));
+            return write(method, request.apply(id), header, limits).whenComplete((response, error) -> ids.release(id));
         });
     }
 
-    private <Q, R> CompletableFuture<R> send(CallSpec<Q, R> call, CallTimeLimits limits) {
-        return caller.call(call, limits);
+    /** Sends a call whose attempts may each use the whole deadline, because an election takes longer than a write. */
+    private <Q, R> CompletableFuture<R> changeCluster(
+            MethodDescriptor<Q, R> method, Q request, CallKind kind, Function<R, ResponseHeader> header) {
+        long now = caller.nowNanos();
+        CallTimeLimits limits = new CallTimeLimits(now, now + deadline.toNanos(), deadline.toNanos());
+        return caller.call(new CallSpec<>(method, request, kind, header), limits);
     }
 
     private CallTimeLimits limits() {
         long now = caller.nowNanos();
         return new CallTimeLimits(now, now + deadline.toNanos(), attemptTimeout.toNanos());
-    }
-
-    private static CallSpec<RegisterRequest, RegisterResponse> register(RegisterRequest request) {
-        return new CallSpec<>(
-                RegistrationServiceGrpc.getRegisterMethod(),
-                request,
-                CallKind.REPEATABLE_WRITE,
-                RegisterResponse::getHeader);
-    }
-
-    private static CallSpec<UpdateRequest, UpdateResponse> update(UpdateRequest request) {
-        return new CallSpec<>(
-                RegistrationServiceGrpc.getUpdateMethod(),
-                request,
-                CallKind.REPEATABLE_WRITE,
-                UpdateResponse::getHeader);
-    }
-
-    private static boolean isLinearizable(ReadOptions read) {
-        Consistency consistency = read.getConsistency();
-        return consistency == Consistency.CONSISTENCY_LINEARIZABLE
-                || consistency == Consistency.CONSISTENCY_UNSPECIFIED;
     }
 }
