@@ -50,7 +50,7 @@ public final class Registration implements AutoCloseable {
 
     /** Returns a snapshot of the renewal and re-registration counters. */
     public RegistrationCounters counters() {
-        return kept.counters();
+        return kept.state().counters();
     }
 
     /**
@@ -86,7 +86,7 @@ public final class Registration implements AutoCloseable {
      * not affect the registration.
      */
     public CompletableFuture<RegistrationState.Registered> registered() {
-        return kept.settled().thenApply(state -> registeredOrThrow(state, ""));
+        return kept.state().settled().thenApply(state -> registeredOrThrow(state, ""));
     }
 
     private RegistrationState.Registered registeredOrThrow(RegistrationState state, String when) {

@@ -28,6 +28,7 @@ import io.serviceregistry.client.internal.channel.NodeChannelPool;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseCounters;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
+import io.serviceregistry.client.internal.lease.RegistrationEnvironment;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
@@ -35,6 +36,7 @@ import io.serviceregistry.client.internal.view.LiveServiceView;
 import io.serviceregistry.client.internal.watch.CountingWatchStreams;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import io.serviceregistry.client.internal.watch.SharedWatchStreams;
+import io.serviceregistry.client.internal.watch.WatchEnvironment;
 import io.serviceregistry.client.internal.watch.WatchListenerAdapter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,10 +84,10 @@ public final class ClientRuntime implements AutoCloseable {
     private final NodeSelector selector;
     private final CallExecutor caller;
     private final RegistryRpcs calls;
-    private final AutoRenewedRegistration.Environment registrationEnvironment;
+    private final RegistrationEnvironment registrationEnvironment;
     private final DaemonScheduler watcher;
     private final CountingWatchStreams watchStreams;
-    private final ReconnectingWatch.Environment watchEnvironment;
+    private final WatchEnvironment watchEnvironment;
     private final Set<ReconnectingWatch> watches = ConcurrentHashMap.newKeySet();
     private final LiveServiceView.Environment viewEnvironment;
     private final Set<LiveServiceView> views = ConcurrentHashMap.newKeySet();
@@ -116,7 +118,7 @@ public final class ClientRuntime implements AutoCloseable {
         });
         LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, selector::ring, random);
         streams.deliverTo(renewer);
-        registrationEnvironment = new AutoRenewedRegistration.Environment(
+        registrationEnvironment = new RegistrationEnvironment(
                 scheduler, calls, renewer, new Backoff(REGISTRATION_BACKOFF, random), InstantSource.system(), notifier);
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
         if (config.learnMembers()) {
@@ -126,7 +128,7 @@ public final class ClientRuntime implements AutoCloseable {
         // Watches get their own thread, so that a large snapshot does not delay lease renewals.
         watcher = new DaemonScheduler(config.name() + "-watcher");
         watchStreams = new CountingWatchStreams(new SharedWatchStreams(new GrpcWatchStreams(channels, watcher)));
-        watchEnvironment = new ReconnectingWatch.Environment(
+        watchEnvironment = new WatchEnvironment(
                 watcher,
                 watchStreams,
                 selector,

@@ -26,11 +26,12 @@ import io.serviceregistry.client.internal.call.RegistryTimeTracker;
 import io.serviceregistry.client.internal.call.RequestIdAllocator;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
+import io.serviceregistry.client.internal.lease.RegistrationEnvironment;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
 import io.serviceregistry.client.internal.member.MemberSource;
 import io.serviceregistry.client.internal.view.LiveServiceView;
-import io.serviceregistry.client.internal.watch.ReconnectingWatch;
+import io.serviceregistry.client.internal.watch.WatchEnvironment;
 import io.serviceregistry.client.internal.watch.WatchStreams;
 import io.serviceregistry.client.testkit.FakeMemberSource;
 import io.serviceregistry.client.testkit.FakeNodeTransport;
@@ -96,7 +97,7 @@ class ExceptionRecoveryTest {
             AutoRenewedRegistration registration = new AutoRenewedRegistration(
                     spec,
                     RegistrationOptions.DEFAULT,
-                    new AutoRenewedRegistration.Environment(
+                    new RegistrationEnvironment(
                             scheduler,
                             fault.wrap(RegistrationRpcs.class, registry),
                             renewer,
@@ -138,13 +139,14 @@ class ExceptionRecoveryTest {
                     ViewQuery.of("payments"),
                     new LiveServiceView.Environment(
                             scheduler,
-                            new ReconnectingWatch.Environment(
+                            new WatchEnvironment(
                                     scheduler,
                                     fault.wrap(WatchStreams.class, streams),
                                     new NodeSelector(List.of("a", "b"), new Random(1)),
                                     backoff(random),
                                     clock,
-                                    ended -> {}),
+                                    ended -> {},
+                                    () -> 0),
                             new ListenerNotifier(executor, executor),
                             clock));
             fault.arm();

@@ -17,8 +17,10 @@ import io.serviceregistry.client.internal.call.ListenerNotifier;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
+import io.serviceregistry.client.internal.lease.RegistrationEnvironment;
 import io.serviceregistry.client.internal.view.LiveServiceView;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
+import io.serviceregistry.client.internal.watch.WatchEnvironment;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.FakeRegistrationRpcs;
 import io.serviceregistry.client.testkit.FakeRenewalStreams;
@@ -52,8 +54,8 @@ class OpenResourceCountsTest {
         FakeRenewalStreams nodes = new FakeRenewalStreams(scheduler);
         LeaseRenewer renewer = new LeaseRenewer(scheduler, nodes, () -> List.of("a"), random);
         nodes.deliverTo(renewer);
-        AutoRenewedRegistration.Environment environment = new AutoRenewedRegistration.Environment(
-                scheduler, registry, renewer, backoff, () -> Instant.EPOCH, notifier);
+        RegistrationEnvironment environment =
+                new RegistrationEnvironment(scheduler, registry, renewer, backoff, () -> Instant.EPOCH, notifier);
         List<AutoRenewedRegistration> all = new ArrayList<>();
         for (String id : List.of("i-1", "i-2")) {
             AutoRenewedRegistration registration = new AutoRenewedRegistration(
@@ -125,13 +127,14 @@ class OpenResourceCountsTest {
     }
 
     private LiveServiceView view(ViewQuery query, FakeWatchStreams streams) {
-        ReconnectingWatch.Environment watches = new ReconnectingWatch.Environment(
+        WatchEnvironment watches = new WatchEnvironment(
                 scheduler,
                 streams,
                 new NodeSelector(List.of("a", "b"), new Random(ClientTestSeeds.seed())),
                 backoff,
                 () -> Instant.EPOCH,
-                ended -> {});
+                ended -> {},
+                () -> 0);
         LiveServiceView view = new LiveServiceView(
                         query, new LiveServiceView.Environment(scheduler, watches, notifier, () -> Instant.EPOCH))
                 .start();

@@ -3,32 +3,24 @@ package io.serviceregistry.client.internal.lease;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.InstanceExistsException;
+import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceNotFoundException;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InvalidFieldException;
 import io.serviceregistry.client.LeaseReplacedException;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegisterCondition;
-import io.serviceregistry.client.RegistrationCounters;
 import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryException;
-import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
-import io.serviceregistry.client.internal.call.ListenerNotifier;
 import io.serviceregistry.client.internal.call.RecoveringScheduler;
-import io.serviceregistry.client.internal.call.RegistrationRpcs;
-import io.serviceregistry.client.internal.call.SerialScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
-import io.serviceregistry.proto.v1.DeregisterRequest;
-import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.Instance;
-import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -49,34 +41,13 @@ public final class AutoRenewedRegistration implements RenewalListener {
 
     private static final Logger log = LoggerFactory.getLogger(AutoRenewedRegistration.class);
 
-    /** The dependencies shared by all registrations of a client. */
-    public record Environment(
-            SerialScheduler scheduler,
-            RegistrationRpcs calls,
-            LeaseRenewer renewer,
-            Backoff backoff,
-            InstantSource wallClock,
-            ListenerNotifier notifier,
-            RegistrationLimiter limiter) {
-
-        public Environment(
-                SerialScheduler scheduler,
-                RegistrationRpcs calls,
-                LeaseRenewer renewer,
-                Backoff backoff,
-                InstantSource wallClock,
-                ListenerNotifier notifier) {
-            this(scheduler, calls, renewer, backoff, wallClock, notifier, new RegistrationLimiter());
-        }
-    }
-
-    private final Environment env;
+    private final RegistrationEnvironment env;
+    private final InstanceKey key;
     private final RegistrationOptions options;
     private final DesiredInstanceSpec desired;
     private final RegistrationStateHolder state;
-    private volatile CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
+
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
-    private final RenewalCounters counts = new RenewalCounters();
 
     private final RecoveringScheduler loop;
     private final RegistrationEpoch epoch;
@@ -91,11 +62,12 @@ public final class AutoRenewedRegistration implements RenewalListener {
     /** A Register request with a lost outcome that could not be verified, because this client may not read the instance. */
     private @Nullable PendingRegistration unverified;
 
-    public AutoRenewedRegistration(InstanceSpec spec, RegistrationOptions options, Environment env) {
+    public AutoRenewedRegistration(InstanceSpec spec, RegistrationOptions options, RegistrationEnvironment env) {
         this.env = env;
+        this.key = spec.key();
         this.options = options;
         this.desired = new DesiredInstanceSpec(spec, env.notifier().completions());
-        this.state = new RegistrationStateHolder(new RegistrationState.Registering(0));
+        this.state = new RegistrationStateHolder(spec.key(), options.listener(), env);
         this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
         this.epoch = new RegistrationEpoch(loop, env.backoff(), env.limiter());
         this.updates = new InstanceUpdateSender(desired, env.calls(), epoch, this::fence, this::loseLease);
@@ -123,19 +95,6 @@ public final class AutoRenewedRegistration implements RenewalListener {
 
     public RegistrationOptions options() {
         return options;
-    }
-
-    /** Returns the numbers of renewals, recoveries and re-registrations. Thread-safe. */
-    public RegistrationCounters counters() {
-        return counts.snapshot();
-    }
-
-    /**
-     * Returns a future that completes on the first successful registration or on termination. It fails if access is denied before then.
-     * Thread-safe.
-     */
-    public CompletableFuture<RegistrationState> settled() {
-        return settled;
     }
 
     /** Returns a future that completes once the registration is in a final state. Thread-safe. */
@@ -187,7 +146,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
     /** Recovers from an exception in a step, using only the pending request, the last lease and the closing flag. */
     private void recover() {
         if (state.current().isFinal()) {
-            settled.complete(state.current());
+            state.settled().complete(state.current());
             terminated.complete(null);
             return;
         }
@@ -217,7 +176,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
         hasLease = false;
         pending = null;
         updates.stop();
-        transitionTo(new RegistrationState.Registering(leaseId));
+        state.transitionTo(new RegistrationState.Registering(leaseId));
         epoch.runWithPermit(() -> createRequest(condition, reclaiming));
     }
 
@@ -225,17 +184,8 @@ public final class AutoRenewedRegistration implements RenewalListener {
         epoch.onCompletion(
                 env.calls().nextId(),
                 id -> {
-                    InstanceSpec spec = desired.current();
-                    RegisterRequest request = ClientRequestMapper.register(spec, condition)
-                            .setRequestId(id)
-                            .build();
-                    PendingRegistration attempt = new PendingRegistration(
-                            request,
-                            spec,
-                            desired.version(),
-                            condition,
-                            reclaiming,
-                            env.scheduler().nowNanos());
+                    PendingRegistration attempt =
+                            new PendingRegistration(id, desired, condition, reclaiming, loop.nowNanos());
                     pending = attempt;
                     register(attempt);
                 },
@@ -252,14 +202,14 @@ public final class AutoRenewedRegistration implements RenewalListener {
 
     private void onRegistered(PendingRegistration attempt, RegisterResponse response) {
         // The response may be a deduplicated result of the first attempt, so assume that the lease started then.
-        long grantedNanos = attempt.firstSentNanos;
+        ResponseHeader header = response.getHeader();
         acceptLease(
                 attempt,
-                response.getHeader(),
+                header,
                 response.getLeaseId(),
-                response.getHeader().getRevision(),
+                header.getRevision(),
                 response.getTtlMillis(),
-                grantedNanos);
+                attempt.firstSentNanos);
     }
 
     private void acceptLease(
@@ -270,13 +220,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
             long ttlMillis,
             long grantedNanos) {
         env.calls().releaseId(attempt.id());
-        if (leaseId != 0) {
-            counts.reRegistered();
-            env.renewer().counts().reRegistered();
-        }
-        if (leaseId == 0 && state.refusal().isPresent()) {
-            settled = new CompletableFuture<>(); // the previous future failed with the access error
-        }
+        state.onLeaseGranted(leaseId == 0);
         pending = null;
         failure = null;
         epoch.onSuccess();
@@ -290,7 +234,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
             deregister();
             return;
         }
-        transitionTo(new RegistrationState.Registered(leaseId, revision));
+        state.transitionTo(new RegistrationState.Registered(leaseId, revision));
         if (ttlMillis > 0) {
             env.renewer()
                     .startRenewing(
@@ -306,7 +250,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
     private void registerFailed(PendingRegistration attempt, RegistryException error) {
         failure = error;
         if (error instanceof AccessRefusedException denial) {
-            recordDenial(denial);
+            state.onDenied(denial, leaseId == 0);
         }
         attempt.maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
         PendingRegistration lost = error instanceof InstanceExistsException ? unverified : null;
@@ -344,11 +288,9 @@ public final class AutoRenewedRegistration implements RenewalListener {
     /** Reads the instance to determine the outcome of a Register request whose deduplication record has expired. */
     private void reclaim(PendingRegistration lost) {
         unverified = null;
-        GetInstanceRequest lookup = GetInstanceRequest.newBuilder()
-                .setKey(lost.request.getInstance().getKey())
-                .build();
+
         epoch.onCompletion(
-                env.calls().getInstance(lookup),
+                env.calls().getInstance(lost.lookup()),
                 response -> reclaimed(lost, response.getHeader(), response.getInstance()),
                 error -> {
                     unverified = error instanceof AccessRefusedException ? lost : null;
@@ -380,15 +322,11 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void deregister() {
-        DeregisterRequest.Builder request = DeregisterRequest.newBuilder()
-                .setKey(ClientRequestMapper.key(desired.current().key()))
-                .setLeaseId(leaseId); // never removes a newer registration
+
         epoch.onCompletion(
-                env.calls().deregister(request),
+                env.calls().deregister(ClientRequestMapper.deregister(key, leaseId)), // never removes a newer one
                 response -> {
-                    env.notifier()
-                            .dispatch(() -> options.listener()
-                                    .deregistered(response.getHeader().getRevision()));
+                    state.onDeregistered(response.getHeader().getRevision());
                     terminate(new RegistrationState.Closed());
                 },
                 error -> {
@@ -399,53 +337,17 @@ public final class AutoRenewedRegistration implements RenewalListener {
 
     @Override
     public void onRenewed(long renewedLeaseId, boolean recovered) {
-        ifCurrentLease(renewedLeaseId, () -> {
-            if (recovered) {
-                log.warn(
-                        "Lease {} of {} had expired and was recovered by a renewal",
-                        leaseId,
-                        desired.current().key());
-                env.notifier().dispatch(() -> options.listener().recovered(renewedLeaseId));
-            }
-            if (state.current() instanceof RegistrationState.Unreachable) {
-                transitionTo(new RegistrationState.Registered(leaseId, revision));
-            }
-            counts.renewed(recovered); // last, so that a reader of the count also sees the new state
-        });
+        ifCurrentLease(renewedLeaseId, () -> state.onRenewed(leaseId, revision, recovered));
     }
 
     @Override
     public void onUnreachable(long unansweredLeaseId, long lastRenewedNanos) {
-        ifCurrentLease(unansweredLeaseId, () -> {
-            if (state.current() instanceof RegistrationState.Registered) {
-                long elapsedNanos = env.scheduler().nowNanos() - lastRenewedNanos;
-                transitionTo(new RegistrationState.Unreachable(
-                        leaseId, revision, env.wallClock().instant().minusNanos(elapsedNanos)));
-            }
-        });
+        ifCurrentLease(unansweredLeaseId, () -> state.onUnreachable(leaseId, revision, lastRenewedNanos));
     }
 
     @Override
     public void onDenied(long deniedLeaseId, AccessRefusedException denial) {
-        ifCurrentLease(deniedLeaseId, () -> recordDenial(denial));
-    }
-
-    private void recordDenial(AccessRefusedException denial) {
-        boolean known =
-                state.refusal().filter(last -> last.reason() == denial.reason()).isPresent();
-        state.recordDenial(denial);
-        if (known) {
-            return;
-        }
-        log.warn(
-                "The registry denied access for {}; retrying: {}",
-                desired.current().key(),
-                denial.getMessage());
-        env.notifier().dispatch(() -> options.listener().refused(denial));
-        if (leaseId == 0) {
-            CompletableFuture<RegistrationState> awaited = settled;
-            env.notifier().completions().execute(() -> awaited.completeExceptionally(denial));
-        }
+        ifCurrentLease(deniedLeaseId, () -> state.onDenied(denial, leaseId == 0));
     }
 
     @Override
@@ -466,18 +368,13 @@ public final class AutoRenewedRegistration implements RenewalListener {
 
     private void loseLease() {
         env.renewer().counts().lost();
-        log.warn(
-                "Lease {} of {} is unknown to the registry; registering again",
-                leaseId,
-                desired.current().key());
+        log.warn("Lease {} of {} is unknown to the registry; registering again", leaseId, key);
         env.renewer().stopRenewing(leaseId);
         registerAgain();
     }
 
     private void fence() {
-        log.warn(
-                "Fenced: a newer registration has replaced {}",
-                desired.current().key());
+        log.warn("Fenced: a newer registration has replaced {}", key);
         terminate(closing ? new RegistrationState.Closed() : new RegistrationState.Fenced(leaseId));
     }
 
@@ -495,18 +392,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
         }
         desired.failWaiters(new IllegalStateException("registration: " + last + " (expected: open)"));
         env.renewer().counts().recordTermination(last);
-        transitionTo(last);
+        state.transitionTo(last);
         env.notifier().completions().execute(() -> terminated.complete(null));
-    }
-
-    private void transitionTo(RegistrationState next) {
-        RegistrationState previous = state.current();
-        if (!previous.equals(next)) {
-            state.set(next);
-            env.notifier().dispatch(() -> options.listener().stateChanged(previous, next));
-        }
-        if (next instanceof RegistrationState.Registered || next.isFinal()) {
-            env.notifier().completions().execute(() -> settled.complete(next));
-        }
     }
 }

@@ -10,14 +10,10 @@ import io.serviceregistry.client.internal.call.SerialScheduler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -51,29 +47,24 @@ public final class LeaseRenewer {
     static final int MAX_LEASES_PER_REQUEST = 10_000;
     /** Batching interval for renewals. Much shorter than the smallest attempt timeout, which is TTL/9 = 111 ms. */
     static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
-    /** Maximum attempt timeout, so that a lease with a long TTL does not wait minutes for a hung node. */
-    static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** Time without a response after which a renewal stream is reset, so that its requests do not pile up. */
     static final long STREAM_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** Maximum retry delay after access was denied, which bounds the time until a restored permission takes effect. */
     private static final long MAX_DENIED_DELAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final int MAX_STALE_ENTRIES = 1_000; // allowed in addition to one per lease
-    /** Renewals are sent up to 10% early, so that many clients do not renew in lockstep. */
-    private static final double JITTER = 0.1;
-
     private final RecoveringScheduler loop;
     private final RenewalStreams streams;
-    private final Supplier<List<String>> nodes;
+    private final RenewalNodeRing nodes;
     private final RandomGenerator random;
     private final LeaseCounters counts = new LeaseCounters();
 
     private final Map<Long, TrackedLease> leases = new HashMap<>();
-    private final PriorityQueue<DueEntry> dueQueue = new PriorityQueue<>();
-    private final Map<Long, Attempt> outstanding = new LinkedHashMap<>(); // in send order
+    private final RenewalQueue dueQueue = new RenewalQueue();
+    private final OutstandingRenewals outstanding = new OutstandingRenewals(counts);
     private final Set<String> streamsTo = new HashSet<>();
-    private String current;
+
     private long lastCorrelationId;
     private @Nullable Long plannedNanos; // time of the scheduled tick
     private long plan; // id of the scheduled tick; ticks with older ids are ignored
@@ -87,8 +78,7 @@ public final class LeaseRenewer {
             SerialScheduler scheduler, RenewalStreams streams, Supplier<List<String>> nodes, RandomGenerator random) {
         this.loop = new RecoveringScheduler(scheduler, this::recover);
         this.streams = streams;
-        this.nodes = nodes;
-        this.current = nodes.get().get(0);
+        this.nodes = new RenewalNodeRing(nodes);
         this.random = random;
     }
 
@@ -103,7 +93,7 @@ public final class LeaseRenewer {
         TrackedLease lease = new TrackedLease(leaseId, cluster, ttlNanos, grantedNanos, listener);
         leases.put(leaseId, lease);
         counts.active(leases.size());
-        waitUntil(lease, dueAfter(lease, random.nextDouble()));
+        dueQueue.schedule(lease, lease.dueAfter(random.nextDouble()));
         scheduleTick();
     }
 
@@ -113,10 +103,7 @@ public final class LeaseRenewer {
         if (lease != null) {
             counts.active(leases.size());
             lease.dropped = true;
-            lease.due = null;
-            if (dueQueue.size() > 2 * leases.size() + MAX_STALE_ENTRIES) {
-                dueQueue.removeIf(due -> due.lease.due != due); // or a long TTL would retain dropped leases for hours
-            }
+            dueQueue.cancel(lease, leases.size());
         }
     }
 
@@ -133,13 +120,13 @@ public final class LeaseRenewer {
     /** Handles a node's response to a renewal request. Leases that are absent from {@code exceptions} were renewed. */
     public void onResponse(
             String node, long correlationId, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
-        Attempt attempt = remove(node, correlationId);
+        RenewalAttempt attempt = outstanding.remove(node, correlationId);
         if (attempt != null) {
             loop.runStep(() -> applyResult(attempt, cluster, exceptions));
         }
     }
 
-    private void applyResult(Attempt attempt, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
+    private void applyResult(RenewalAttempt attempt, ClusterIdentity cluster, Map<Long, RenewalStatus> exceptions) {
         double jitter = random.nextDouble(); // one jitter for the batch, so that its leases stay together
         for (TrackedLease lease : attempt.leases) {
             if (!lease.dropped) {
@@ -155,7 +142,7 @@ public final class LeaseRenewer {
 
     /** Handles a node-specific error, such as no leader, that failed all leases of a renewal request. */
     public void onRejected(String node, long correlationId) {
-        Attempt attempt = remove(node, correlationId);
+        RenewalAttempt attempt = outstanding.remove(node, correlationId);
         if (attempt != null) {
             counts.refused(attempt.leases.size());
             loop.runStep(() -> {
@@ -167,7 +154,7 @@ public final class LeaseRenewer {
 
     /** Handles a stream that a node closed with an access error. The error names no request, so it applies to the oldest pending one. */
     public void onAccessDenied(String node, AccessRefusedException denial) {
-        Attempt oldest = oldestOutstanding(node);
+        RenewalAttempt oldest = outstanding.oldest(node);
         if (oldest != null) {
             onAccessDenied(node, oldest.correlationId, denial);
         }
@@ -175,7 +162,7 @@ public final class LeaseRenewer {
 
     /** Handles an access error for all leases of a renewal request. */
     public void onAccessDenied(String node, long correlationId, AccessRefusedException denial) {
-        Attempt attempt = remove(node, correlationId);
+        RenewalAttempt attempt = outstanding.remove(node, correlationId);
         if (attempt != null) {
             counts.refused(attempt.leases.size());
             loop.runStep(() -> {
@@ -191,32 +178,30 @@ public final class LeaseRenewer {
      * Reschedules a denied lease. The denial is reported only after a new stream to every node was tried, because an older stream still
      * uses the token it was opened with.
      */
-    private void deny(TrackedLease lease, Attempt attempt, AccessRefusedException denial, double jitter) {
+    private void deny(TrackedLease lease, RenewalAttempt attempt, AccessRefusedException denial, double jitter) {
         if (lease.dropped || lease.attempt != attempt) {
             return;
         }
         lease.attempt = null;
         lease.denials++;
-        long confirmed = Math.max(0, lease.denials - nodes.get().size());
+        long confirmed = Math.max(0, lease.denials - nodes.all().size());
         long maxDelay = Math.min(MAX_DENIED_DELAY_NANOS, confirmed * lease.attemptNanos());
-        waitUntil(lease, loop.nowNanos() + (long) (maxDelay * (1 + jitter) / 2));
+        dueQueue.schedule(lease, loop.nowNanos() + (long) (maxDelay * (1 + jitter) / 2));
         if (confirmed > 0) {
-            notifyListener(lease, listener -> listener.onDenied(lease.id, denial));
-            notifyListener(lease, listener -> listener.onUnreachable(lease.id, lease.renewedNanos));
+            lease.notifyListener(listener -> listener.onDenied(lease.id, denial));
+            lease.notifyListener(listener -> listener.onUnreachable(lease.id, lease.renewedNanos));
         }
     }
 
     /** Resets the stream on which access was denied. Its other pending renewals have not failed, and become due immediately. */
     private void abandonStream(String node) {
         reset(node);
-        if (current.equals(node)) {
-            current = nodeAfter(node);
-        }
-        for (Attempt attempt : removeAll(node)) {
+        nodes.onFailure(node);
+        for (RenewalAttempt attempt : outstanding.removeAll(node)) {
             for (TrackedLease lease : attempt.leases) {
                 if (!lease.dropped && lease.attempt == attempt) {
                     lease.attempt = null;
-                    waitUntil(lease, loop.nowNanos());
+                    dueQueue.schedule(lease, loop.nowNanos());
                 }
             }
         }
@@ -234,11 +219,11 @@ public final class LeaseRenewer {
     private void recover() {
         long now = loop.nowNanos();
         for (TrackedLease lease : leases.values()) {
-            Attempt attempt = lease.attempt;
-            boolean requested = attempt != null && !attempt.timedOut && outstanding.containsKey(attempt.correlationId);
+            RenewalAttempt attempt = lease.attempt;
+            boolean requested = attempt != null && !attempt.timedOut && outstanding.contains(attempt);
             if (lease.due == null && !requested) {
                 lease.attempt = null;
-                waitUntil(lease, now + lease.attemptNanos() / 2);
+                dueQueue.schedule(lease, now + lease.attemptNanos() / 2);
             }
         }
         scheduleTick();
@@ -246,16 +231,16 @@ public final class LeaseRenewer {
 
     private void tick() {
         long now = loop.nowNanos();
-        for (Attempt attempt : List.copyOf(outstanding.values())) {
+        for (RenewalAttempt attempt : outstanding.snapshot()) {
             if (!attempt.timedOut && now - attempt.timeoutNanos >= 0) {
                 attempt.timedOut = true; // stays outstanding, as a late response still counts
                 counts.unanswered(attempt.leases.size());
                 tryNext(attempt);
             }
         }
-        List<String> members = nodes.get();
+        List<String> members = nodes.all();
         for (String node : List.copyOf(streamsTo)) {
-            Attempt oldest = oldestOutstanding(node);
+            RenewalAttempt oldest = outstanding.oldest(node);
             if (oldest != null && now - oldest.sentNanos >= STREAM_TIMEOUT_NANOS) {
                 log.debug(
                         "Resetting the renewal stream to {}: no response for {} ms",
@@ -281,35 +266,17 @@ public final class LeaseRenewer {
 
     private void sendDue(long now) {
         List<TrackedLease> due = new ArrayList<>();
-        while (!dueQueue.isEmpty() && dueQueue.peek().atNanos - (now + TICK_NANOS) <= 0) {
-            DueEntry next = dueQueue.poll();
-            if (next.lease.due != next) {
-                continue; // dropped or rescheduled since
-            }
-            next.lease.due = null;
-            due.add(next.lease);
+        TrackedLease next;
+        while ((next = dueQueue.pollDueBy(now + TICK_NANOS)) != null) {
+            due.add(next);
             if (due.size() == MAX_LEASES_PER_REQUEST) {
-                send(due, currentNode(), 1);
+                send(due, nodes.current(), 1);
                 due = new ArrayList<>();
             }
         }
         if (!due.isEmpty()) {
-            send(due, currentNode(), 1);
+            send(due, nodes.current(), 1);
         }
-    }
-
-    private String currentNode() {
-        List<String> all = nodes.get();
-        if (!all.contains(current)) {
-            current = all.get(0);
-        }
-        return current;
-    }
-
-    /** Returns the node after the given one in the ring, or the first node if the given one is no longer in the ring. */
-    private String nodeAfter(String node) {
-        List<String> all = nodes.get();
-        return all.get((all.indexOf(node) + 1) % all.size());
     }
 
     private void send(List<TrackedLease> requested, String node, int turn) {
@@ -320,11 +287,11 @@ public final class LeaseRenewer {
             ids.add(lease.id);
             timeout = Math.min(timeout, lease.attemptNanos());
         }
-        Attempt attempt = new Attempt(++lastCorrelationId, node, requested, turn, now, now + timeout);
+        RenewalAttempt attempt = new RenewalAttempt(++lastCorrelationId, node, requested, turn, now, now + timeout);
         for (TrackedLease lease : requested) {
             lease.attempt = attempt;
         }
-        outstanding.put(attempt.correlationId, attempt);
+        outstanding.add(attempt);
         counts.sent(ids.size());
         streamsTo.add(node);
         try {
@@ -335,10 +302,8 @@ public final class LeaseRenewer {
     }
 
     /** Sends the remaining leases of a failed attempt to the next node, or backs off if all nodes were tried. */
-    private void tryNext(Attempt attempt) {
-        if (current.equals(attempt.node)) {
-            current = nodeAfter(current);
-        }
+    private void tryNext(RenewalAttempt attempt) {
+        nodes.onFailure(attempt.node);
         List<TrackedLease> waiting = new ArrayList<>();
         for (TrackedLease lease : attempt.leases) {
             if (!lease.dropped && lease.attempt == attempt) {
@@ -348,19 +313,19 @@ public final class LeaseRenewer {
         if (waiting.isEmpty()) {
             return;
         }
-        if (attempt.turn < nodes.get().size()) {
-            send(waiting, nodeAfter(attempt.node), attempt.turn + 1);
+        if (attempt.turn < nodes.all().size()) {
+            send(waiting, nodes.after(attempt.node), attempt.turn + 1);
             return;
         }
         log.debug("No node renewed {} leases; trying again", waiting.size());
         double jitter = random.nextDouble();
         for (TrackedLease lease : waiting) {
             backOff(lease, jitter);
-            notifyListener(lease, listener -> listener.onUnreachable(lease.id, lease.renewedNanos));
+            lease.notifyListener(listener -> listener.onUnreachable(lease.id, lease.renewedNanos));
         }
     }
 
-    private void applyResult(TrackedLease lease, Attempt attempt, RenewalStatus status, double jitter) {
+    private void applyResult(TrackedLease lease, RenewalAttempt attempt, RenewalStatus status, double jitter) {
         counts.recordResult(status);
         switch (status) {
             case RENEWED, RECOVERED -> {
@@ -369,16 +334,16 @@ public final class LeaseRenewer {
                 if (attempt.sentNanos - lease.renewedNanos > 0) {
                     lease.renewedNanos = attempt.sentNanos;
                 }
-                waitUntil(lease, dueAfter(lease, jitter));
-                notifyListener(lease, listener -> listener.onRenewed(lease.id, status == RenewalStatus.RECOVERED));
+                dueQueue.schedule(lease, lease.dueAfter(jitter));
+                lease.notifyListener(listener -> listener.onRenewed(lease.id, status == RenewalStatus.RECOVERED));
             }
             case REPLACED -> {
                 stopRenewing(lease.id);
-                notifyListener(lease, listener -> listener.onReplaced(lease.id));
+                lease.notifyListener(listener -> listener.onReplaced(lease.id));
             }
             case UNKNOWN -> {
                 stopRenewing(lease.id);
-                notifyListener(lease, listener -> listener.onLeaseUnknown(lease.id));
+                lease.notifyListener(listener -> listener.onLeaseUnknown(lease.id));
             }
             case DENIED ->
                 deny(
@@ -396,54 +361,14 @@ public final class LeaseRenewer {
 
     /** Fails all pending attempts at a node whose stream broke or timed out. */
     private void failAttempts(String node) {
-        removeAll(node).forEach(this::tryNext);
-    }
-
-    private List<Attempt> removeAll(String node) {
-        List<Attempt> lost = new ArrayList<>();
-        for (Iterator<Attempt> all = outstanding.values().iterator(); all.hasNext(); ) {
-            Attempt attempt = all.next();
-            if (attempt.node.equals(node)) {
-                all.remove();
-                lost.add(attempt);
-            }
-        }
-        lost.stream()
-                .filter(attempt -> !attempt.timedOut) // timed-out attempts are already counted
-                .forEach(attempt -> counts.unanswered(attempt.leases.size()));
-        return lost;
-    }
-
-    private @Nullable Attempt remove(String node, long correlationId) {
-        Attempt attempt = outstanding.get(correlationId);
-        return attempt != null && attempt.node.equals(node) ? outstanding.remove(correlationId) : null;
-    }
-
-    private @Nullable Attempt oldestOutstanding(String node) {
-        for (Attempt attempt : outstanding.values()) {
-            if (attempt.node.equals(node)) {
-                return attempt;
-            }
-        }
-        return null;
-    }
-
-    private static long dueAfter(TrackedLease lease, double jitter) {
-        double third = lease.ttlNanos / 3.0;
-        return lease.renewedNanos + (long) (third * (1 - JITTER * jitter));
+        outstanding.removeAll(node).forEach(this::tryNext);
     }
 
     /** Delays a lease's next round over all nodes by a random 50% to 100% of its attempt timeout. */
     private void backOff(TrackedLease lease, double jitter) {
         lease.attempt = null;
         double maxDelay = lease.attemptNanos();
-        waitUntil(lease, loop.nowNanos() + (long) (maxDelay * (1 + jitter) / 2));
-    }
-
-    private void waitUntil(TrackedLease lease, long atNanos) {
-        DueEntry due = new DueEntry(atNanos, lease);
-        lease.due = due;
-        dueQueue.add(due);
+        dueQueue.schedule(lease, loop.nowNanos() + (long) (maxDelay * (1 + jitter) / 2));
     }
 
     /** Schedules a tick for the next due renewal or timeout. Schedules none if there is no work. */
@@ -452,7 +377,8 @@ public final class LeaseRenewer {
             return;
         }
         long now = loop.nowNanos();
-        long next = Math.max(0, nextEventNanos(now) - now);
+        long due = dueQueue.earliestNanos(now + STREAM_TIMEOUT_NANOS);
+        long next = Math.max(0, outstanding.nextTimeoutNanos(due, STREAM_TIMEOUT_NANOS) - now);
         long delay = Math.max(TICK_NANOS, next);
         if (plannedNanos != null && plannedNanos - (now + delay) <= 0) {
             return; // the scheduled tick is early enough, and schedules the next one
@@ -466,104 +392,5 @@ public final class LeaseRenewer {
                 scheduleTick();
             }
         });
-    }
-
-    private long nextEventNanos(long now) {
-        DueEntry due = dueQueue.peek();
-        long next = due == null ? now + STREAM_TIMEOUT_NANOS : due.atNanos;
-        for (Attempt attempt : outstanding.values()) {
-            long event = attempt.timedOut ? attempt.sentNanos + STREAM_TIMEOUT_NANOS : attempt.timeoutNanos;
-            next = event - next < 0 ? event : next;
-        }
-        return next;
-    }
-
-    /** Calls a lease's listener and logs any exception, so that other leases are not affected. */
-    private static void notifyListener(TrackedLease lease, Consumer<RenewalListener> callback) {
-        try {
-            callback.accept(lease.listener);
-        } catch (RuntimeException | Error e) {
-            log.error("The renewal listener of lease {} threw an exception", lease.id, e);
-        }
-    }
-
-    private static final class TrackedLease {
-        final long id;
-        final long ttlNanos;
-        final RenewalListener listener;
-        ClusterIdentity cluster;
-        long renewedNanos; // send time of the last successful renewal
-
-        @Nullable
-        Attempt attempt; // the attempt in flight, if any
-
-        @Nullable
-        DueEntry due; // the current queue entry; any others are stale
-
-        boolean dropped;
-        int denials; // since the last successful renewal
-
-        TrackedLease(long id, ClusterIdentity cluster, long ttlNanos, long renewedNanos, RenewalListener listener) {
-            this.id = id;
-            this.cluster = cluster;
-            this.ttlNanos = ttlNanos;
-            this.renewedNanos = renewedNanos;
-            this.listener = listener;
-        }
-
-        /**
-         * Returns true if the lease id is valid in the responding cluster. Also records a bootstrap id that was assigned after the grant.
-         */
-        boolean belongsTo(ClusterIdentity responding) {
-            if (responding.continues(cluster)) {
-                cluster = responding;
-            }
-            return responding.sharesLease(id, cluster);
-        }
-
-        long attemptNanos() {
-            return Math.min(ttlNanos / 9, MAX_ATTEMPT_NANOS);
-        }
-    }
-
-    /** An entry in the queue of due renewals. Compared by identity, because a lease may also have stale entries with the same time. */
-    private static final class DueEntry implements Comparable<DueEntry> {
-        final long atNanos;
-        final TrackedLease lease;
-
-        DueEntry(long atNanos, TrackedLease lease) {
-            this.atNanos = atNanos;
-            this.lease = lease;
-        }
-
-        @Override
-        public int compareTo(DueEntry other) {
-            return Long.compare(atNanos - other.atNanos, 0); // nanoTime may wrap around
-        }
-    }
-
-    private static final class Attempt {
-        final long correlationId;
-        final String node;
-        final List<TrackedLease> leases;
-        final int turn; // number of nodes tried in this round, including this one
-        final long sentNanos;
-        final long timeoutNanos;
-        boolean timedOut;
-
-        Attempt(
-                long correlationId,
-                String node,
-                List<TrackedLease> leases,
-                int turn,
-                long sentNanos,
-                long timeoutNanos) {
-            this.correlationId = correlationId;
-            this.node = node;
-            this.leases = leases;
-            this.turn = turn;
-            this.sentNanos = sentNanos;
-            this.timeoutNanos = timeoutNanos;
-        }
     }
 }

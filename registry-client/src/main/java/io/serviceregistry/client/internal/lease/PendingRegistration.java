@@ -2,6 +2,8 @@ package io.serviceregistry.client.internal.lease;
 
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.RegisterCondition;
+import io.serviceregistry.client.internal.model.ClientRequestMapper;
+import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RequestId;
 
@@ -19,18 +21,25 @@ final class PendingRegistration {
     boolean maybeApplied;
 
     PendingRegistration(
-            RegisterRequest request,
-            InstanceSpec spec,
-            long version,
+            RequestId id,
+            DesiredInstanceSpec desired,
             RegisterCondition condition,
             boolean reclaiming,
             long firstSentNanos) {
-        this.request = request;
-        this.spec = spec;
-        this.version = version;
+        this.spec = desired.current();
+        this.request =
+                ClientRequestMapper.register(spec, condition).setRequestId(id).build();
+        this.version = desired.version();
         this.condition = condition;
         this.reclaiming = reclaiming;
         this.firstSentNanos = firstSentNanos;
+    }
+
+    /** Returns the request that reads the instance, to find out whether this request was applied. */
+    GetInstanceRequest lookup() {
+        return GetInstanceRequest.newBuilder()
+                .setKey(request.getInstance().getKey())
+                .build();
     }
 
     RequestId id() {

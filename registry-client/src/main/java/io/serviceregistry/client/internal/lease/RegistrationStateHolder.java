@@ -1,24 +1,36 @@
 package io.serviceregistry.client.internal.lease;
 
 import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.RegistrationCounters;
+import io.serviceregistry.client.RegistrationListener;
 import io.serviceregistry.client.RegistrationState;
+import io.serviceregistry.client.internal.call.AwaitableState;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Holds the state of a registration. One thread sets it, and any thread may read it or wait for it. */
-public final class RegistrationStateHolder {
+/**
+ * Publishes the state of a registration to its listener, its counters and waiting threads. The scheduler's thread changes the state, and
+ * any thread may call the public methods.
+ */
+public final class RegistrationStateHolder extends AwaitableState<RegistrationState> {
+    private static final Logger log = LoggerFactory.getLogger(AutoRenewedRegistration.class);
 
-    private RegistrationState current;
-    private @Nullable AccessRefusedException refusal;
+    private final InstanceKey key;
+    private final RegistrationListener listener;
+    private final RegistrationEnvironment env;
+    private final RenewalCounters counts = new RenewalCounters();
+    private volatile CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
+    private @Nullable AccessRefusedException refusal; // guarded by this
 
-    RegistrationStateHolder(RegistrationState initial) {
-        this.current = initial;
-    }
-
-    public synchronized RegistrationState current() {
-        return current;
+    RegistrationStateHolder(InstanceKey key, RegistrationListener listener, RegistrationEnvironment env) {
+        super(new RegistrationState.Registering(0));
+        this.key = key;
+        this.listener = listener;
+        this.env = env;
     }
 
     /** Returns the last access error, if any. It is cleared when the instance is registered again. */
@@ -26,30 +38,84 @@ public final class RegistrationStateHolder {
         return Optional.ofNullable(refusal);
     }
 
-    /** Waits until the state matches {@code wanted} or the timeout elapses, and returns the state at that time. */
-    public synchronized RegistrationState await(Predicate<RegistrationState> wanted, long timeoutNanos)
-            throws InterruptedException {
-        long deadline = System.nanoTime() + timeoutNanos;
-        while (!wanted.test(current)) {
-            long left = deadline - System.nanoTime();
-            if (left <= 0) {
-                break;
+    /** Returns the numbers of renewals, recoveries and re-registrations. Thread-safe. */
+    public RegistrationCounters counters() {
+        return counts.snapshot();
+    }
+
+    /**
+     * Returns a future that completes on the first successful registration or on termination. It fails if access is denied before then.
+     * Thread-safe.
+     */
+    public CompletableFuture<RegistrationState> settled() {
+        return settled;
+    }
+
+    void transitionTo(RegistrationState next) {
+        RegistrationState previous = current();
+        if (!previous.equals(next)) {
+            synchronized (this) {
+                if (next instanceof RegistrationState.Registered) {
+                    refusal = null;
+                }
+                set(next);
             }
-            TimeUnit.NANOSECONDS.timedWait(this, left);
+            env.notifier().dispatch(() -> listener.stateChanged(previous, next));
         }
-        return current;
+        if (next instanceof RegistrationState.Registered || next.isFinal()) {
+            env.notifier().completions().execute(() -> settled.complete(next));
+        }
     }
 
-    synchronized void set(RegistrationState next) {
-        current = next;
-        if (next instanceof RegistrationState.Registered) {
-            refusal = null;
+    /** Records that a lease was granted, before the state changes. */
+    void onLeaseGranted(boolean first) {
+        if (!first) {
+            counts.reRegistered();
+            env.renewer().counts().reRegistered();
+        } else if (refusal().isPresent()) {
+            settled = new CompletableFuture<>(); // the previous future failed with the access error
         }
-        notifyAll();
     }
 
-    synchronized void recordDenial(AccessRefusedException cause) {
-        refusal = cause;
-        notifyAll();
+    void onRenewed(long leaseId, long revision, boolean recovered) {
+        if (recovered) {
+            log.warn("Lease {} of {} had expired and was recovered by a renewal", leaseId, key);
+            env.notifier().dispatch(() -> listener.recovered(leaseId));
+        }
+        if (current() instanceof RegistrationState.Unreachable) {
+            transitionTo(new RegistrationState.Registered(leaseId, revision));
+        }
+        counts.renewed(recovered); // last, so that a reader of the count also sees the new state
+    }
+
+    void onUnreachable(long leaseId, long revision, long lastRenewedNanos) {
+        if (current() instanceof RegistrationState.Registered) {
+            long elapsedNanos = env.scheduler().nowNanos() - lastRenewedNanos;
+            transitionTo(new RegistrationState.Unreachable(
+                    leaseId, revision, env.wallClock().instant().minusNanos(elapsedNanos)));
+        }
+    }
+
+    /** Records an access error, and reports it unless the previous one had the same reason. */
+    void onDenied(AccessRefusedException denial, boolean neverRegistered) {
+        boolean known =
+                refusal().filter(last -> last.reason() == denial.reason()).isPresent();
+        synchronized (this) {
+            refusal = denial;
+            notifyAll();
+        }
+        if (known) {
+            return;
+        }
+        log.warn("The registry denied access for {}; retrying: {}", key, denial.getMessage());
+        env.notifier().dispatch(() -> listener.refused(denial));
+        if (neverRegistered) {
+            CompletableFuture<RegistrationState> awaited = settled;
+            env.notifier().completions().execute(() -> awaited.completeExceptionally(denial));
+        }
+    }
+
+    void onDeregistered(long revision) {
+        env.notifier().dispatch(() -> listener.deregistered(revision));
     }
 }

@@ -18,6 +18,7 @@ import io.serviceregistry.client.internal.call.ListenerNotifier;
 import io.serviceregistry.client.internal.call.RecoveringScheduler;
 import io.serviceregistry.client.internal.call.SerialScheduler;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
+import io.serviceregistry.client.internal.watch.WatchEnvironment;
 import io.serviceregistry.client.internal.watch.WatchObserver;
 import io.serviceregistry.client.internal.watch.WatchUpdate;
 import java.nio.file.Path;
@@ -64,10 +65,7 @@ public final class LiveServiceView implements WatchObserver {
 
     /** The dependencies shared by all views of a client. {@code scheduler} must be the scheduler of {@code watches}. */
     public record Environment(
-            SerialScheduler scheduler,
-            ReconnectingWatch.Environment watches,
-            ListenerNotifier notifier,
-            InstantSource wallClock) {}
+            SerialScheduler scheduler, WatchEnvironment watches, ListenerNotifier notifier, InstantSource wallClock) {}
 
     /** Creates a view and loads its cache file, if any. No node is contacted before {@link #start}. */
     public LiveServiceView(ViewQuery query, Environment env) {

@@ -11,19 +11,14 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.CallKind;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
-import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.RecoveringScheduler;
-import io.serviceregistry.client.internal.call.SerialScheduler;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Map;
@@ -31,8 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,8 +60,9 @@ public final class ReconnectingWatch {
     private final WatchQuery query;
     private final WatchObserver observer;
     private final boolean allowStale;
-    private final Environment env;
+    private final WatchEnvironment env;
     private final RecoveringScheduler loop;
+    private final WatchStateHolder state;
     private final WatchResponseAssembler watched = new WatchResponseAssembler();
     private final Set<String> tried = new HashSet<>();
     private int failures;
@@ -87,48 +81,20 @@ public final class ReconnectingWatch {
 
     private volatile WatchedInstances current = WatchedInstances.NONE;
     private volatile @Nullable Long freshAtNanos;
-    private volatile CompletableFuture<Void> synced = new CompletableFuture<>();
-    private WatchState state; // guarded by this
-
-    /**
-     * The dependencies shared by all watches of a client.
-     *
-     * @param onTerminated called once for each watch that terminates
-     * @param credentialChanges a counter that increases whenever the token or the client certificate changes
-     */
-    public record Environment(
-            SerialScheduler scheduler,
-            WatchStreams streams,
-            NodeSelector nodes,
-            Backoff backoff,
-            InstantSource wallClock,
-            Consumer<ReconnectingWatch> onTerminated,
-            LongSupplier credentialChanges) {
-        /** Creates the environment of a client whose credentials never change. */
-        public Environment(
-                SerialScheduler scheduler,
-                WatchStreams streams,
-                NodeSelector nodes,
-                Backoff backoff,
-                InstantSource wallClock,
-                Consumer<ReconnectingWatch> onTerminated) {
-            this(scheduler, streams, nodes, backoff, wallClock, onTerminated, () -> 0);
-        }
-    }
 
     /** Creates a watch that does not fall back to stale reads. */
-    public ReconnectingWatch(WatchQuery query, WatchObserver observer, Environment env) {
+    public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchEnvironment env) {
         this(query, observer, env, false);
     }
 
     /** Creates a watch that, if its last argument is true, accepts a stale snapshot when no node can provide the requested freshness. */
-    public ReconnectingWatch(WatchQuery query, WatchObserver observer, Environment env, boolean allowStale) {
+    public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchEnvironment env, boolean allowStale) {
         this.query = query;
         this.allowStale = allowStale;
         this.observer = observer;
         this.env = env;
         this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
-        this.state = new WatchState.Connecting(env.wallClock().instant(), null);
+        this.state = new WatchStateHolder(observer, env.wallClock());
         this.movedAtNanos = loop.nowNanos() - STALE_NANOS;
     }
 
@@ -147,8 +113,8 @@ public final class ReconnectingWatch {
         return fresh == null ? Optional.empty() : Optional.of(Duration.ofNanos(loop.nowNanos() - fresh));
     }
 
-    public synchronized WatchState state() {
-        return state;
+    public WatchState state() {
+        return state.current();
     }
 
     /**
@@ -156,20 +122,12 @@ public final class ReconnectingWatch {
      * denied before then.
      */
     public CompletableFuture<Void> synced() {
-        return synced;
+        return state.synced();
     }
 
     /** Waits until the state matches {@code wanted} or the timeout elapses, and returns the state at that time. */
-    public synchronized WatchState await(Predicate<WatchState> wanted, long timeoutNanos) throws InterruptedException {
-        long deadline = System.nanoTime() + timeoutNanos;
-        while (!wanted.test(state)) {
-            long left = deadline - System.nanoTime();
-            if (left <= 0) {
-                break;
-            }
-            TimeUnit.NANOSECONDS.timedWait(this, left);
-        }
-        return state;
+    public WatchState await(Predicate<WatchState> wanted, long timeoutNanos) throws InterruptedException {
+        return state.await(wanted, timeoutNanos);
     }
 
     public void start() {
@@ -316,7 +274,7 @@ public final class ReconnectingWatch {
             tried.clear();
             tried.add(node);
             env.nodes().markHealthy(node);
-            transitionTo(new WatchState.Following(node));
+            state.transitionTo(new WatchState.Following(node));
         }
     }
 
@@ -395,9 +353,7 @@ public final class ReconnectingWatch {
         if (open != null) {
             open.cancel();
         }
-        if (!(state() instanceof WatchState.Connecting) || cause != null) {
-            transitionTo(new WatchState.Connecting(since(), cause));
-        }
+        state.onReconnecting(cause);
         failures++;
         int number = attempt;
         long wait = failures == 1
@@ -413,12 +369,6 @@ public final class ReconnectingWatch {
         });
     }
 
-    private Instant since() {
-        return state() instanceof WatchState.Connecting connecting
-                ? connecting.since()
-                : env.wallClock().instant();
-    }
-
     private void terminate(WatchState last) {
         if (state().isFinal()) {
             return;
@@ -427,35 +377,12 @@ public final class ReconnectingWatch {
         WatchStreams.Stream open = stream;
         stream = null;
         try {
-            transitionTo(last);
+            state.transitionTo(last);
         } finally {
             env.onTerminated().accept(this);
             if (open != null) {
                 open.cancel();
             }
-        }
-    }
-
-    private void transitionTo(WatchState next) {
-        if (next instanceof WatchState.Following && synced.isCompletedExceptionally()) {
-            synced = new CompletableFuture<>(); // the previous future failed with an access error
-        }
-        WatchState previous;
-        synchronized (this) {
-            previous = state;
-            state = next;
-            notifyAll();
-        }
-        if (next instanceof WatchState.Following) {
-            synced.complete(null);
-        } else if (next instanceof WatchState.Rejected rejected) {
-            synced.completeExceptionally(rejected.cause());
-        } else if (next instanceof WatchState.Closed) {
-            synced.completeExceptionally(new IllegalStateException("watch: closed (expected: open)"));
-        }
-        next.refusal().ifPresent(synced::completeExceptionally);
-        if (!previous.equals(next)) {
-            observer.stateChanged(previous, next);
         }
     }
 }

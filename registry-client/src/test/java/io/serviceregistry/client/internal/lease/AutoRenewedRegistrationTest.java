@@ -57,7 +57,7 @@ class AutoRenewedRegistrationTest {
     private final SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed());
     private final LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, () -> List.of("a", "b"), random);
     private final RecordingListener listener = new RecordingListener();
-    private final AutoRenewedRegistration.Environment environment = new AutoRenewedRegistration.Environment(
+    private final RegistrationEnvironment environment = new RegistrationEnvironment(
             scheduler,
             registry,
             renewer,
@@ -77,7 +77,7 @@ class AutoRenewedRegistrationTest {
             AutoRenewedRegistration registration = start();
             scheduler.advance(Duration.ofSeconds(30));
             assertThat(state(registration)).isEqualTo(new RegistrationState.Registered(1, 101));
-            assertThat(registration.counters().renewals()).isBetween(9L, 11L);
+            assertThat(registration.state().counters().renewals()).isBetween(9L, 11L);
             assertThat(registry.pendingIds()).isZero();
         }
 
@@ -116,11 +116,11 @@ class AutoRenewedRegistrationTest {
             AutoRenewedRegistration registration = start();
             scheduler.advance(Duration.ofHours(1));
             assertThat(state(registration)).isEqualTo(new RegistrationState.Registering(0));
-            assertThat(registration.settled()).isNotDone();
+            assertThat(registration.state().settled()).isNotDone();
             registry.onRegister(registry::grant);
             scheduler.advance(Duration.ofSeconds(6));
             assertThat(state(registration)).isEqualTo(new RegistrationState.Registered(1, 101));
-            assertThat(registration.settled()).isCompletedWithValue(new RegistrationState.Registered(1, 101));
+            assertThat(registration.state().settled()).isCompletedWithValue(new RegistrationState.Registered(1, 101));
         }
 
         @Test
@@ -201,7 +201,7 @@ class AutoRenewedRegistrationTest {
             assertThat(sent.get(1).getPreviousLeaseId()).isEqualTo(1);
             assertThat(sent.get(1).getRequestId()).isNotEqualTo(sent.get(0).getRequestId());
             assertThat(state(registration)).isEqualTo(new RegistrationState.Registered(2, 102));
-            assertThat(registration.counters().reRegistrations()).isEqualTo(1);
+            assertThat(registration.state().counters().reRegistrations()).isEqualTo(1);
         }
 
         @Test
@@ -235,7 +235,7 @@ class AutoRenewedRegistrationTest {
             streams.outcomes(leaseId -> RenewalStatus.RECOVERED);
             scheduler.advance(Duration.ofSeconds(3));
             assertThat(listener.recovered).containsExactly(1L);
-            assertThat(registration.counters()).isEqualTo(new RegistrationCounters(1, 1, 0));
+            assertThat(registration.state().counters()).isEqualTo(new RegistrationCounters(1, 1, 0));
             assertThat(state(registration)).isEqualTo(new RegistrationState.Registered(1, 101));
         }
 

@@ -22,7 +22,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.ListenerNotifier;
 import io.serviceregistry.client.internal.call.NodeSelector;
-import io.serviceregistry.client.internal.watch.ReconnectingWatch;
+import io.serviceregistry.client.internal.watch.WatchEnvironment;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.FakeWatchStreams;
 import io.serviceregistry.client.testkit.ManualScheduler;
@@ -344,7 +344,7 @@ class LiveServiceViewTest {
     }
 
     private LiveServiceView startView(ViewQuery query) {
-        ReconnectingWatch.Environment watches = new ReconnectingWatch.Environment(
+        WatchEnvironment watches = new WatchEnvironment(
                 scheduler,
                 streams,
                 new NodeSelector(List.of("a", "b", "c"), new Random(ClientTestSeeds.seed())),
@@ -352,7 +352,8 @@ class LiveServiceViewTest {
                         new Backoff.Bounds(Duration.ofMillis(200), MAX_BACKOFF),
                         new SplittableRandom(ClientTestSeeds.seed())),
                 () -> wallClock,
-                ended -> {});
+                ended -> {},
+                () -> 0);
         LiveServiceView view = new LiveServiceView(
                 query,
                 new LiveServiceView.Environment(

@@ -35,7 +35,7 @@ class CountingWatchStreamsTest {
     private final ReconnectingWatch watch = new ReconnectingWatch(
             WatchQuery.of("payments"),
             new WatchListenerAdapter(new WatchListener() {}, new ListenerNotifier(Runnable::run, Runnable::run)),
-            new ReconnectingWatch.Environment(
+            new WatchEnvironment(
                     scheduler,
                     counted,
                     new NodeSelector(List.of("a", "b"), new Random(ClientTestSeeds.seed())),
@@ -43,7 +43,8 @@ class CountingWatchStreamsTest {
                             new Backoff.Bounds(Duration.ofMillis(200), MAX_BACKOFF),
                             new SplittableRandom(ClientTestSeeds.seed())),
                     InstantSource.system(),
-                    ended -> {}));
+                    ended -> {},
+                    () -> 0));
 
     @BeforeEach
     void start() {

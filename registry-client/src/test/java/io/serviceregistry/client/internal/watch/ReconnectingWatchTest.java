@@ -318,7 +318,7 @@ class ReconnectingWatchTest {
         return new ReconnectingWatch(
                 WatchQuery.of("payments").withFilter(InstanceFilter.ALL),
                 new WatchListenerAdapter(listener, new ListenerNotifier(Runnable::run, Runnable::run)),
-                new ReconnectingWatch.Environment(
+                new WatchEnvironment(
                         scheduler,
                         streams,
                         selector,
@@ -326,7 +326,8 @@ class ReconnectingWatchTest {
                                 new Backoff.Bounds(Duration.ofMillis(200), MAX_BACKOFF),
                                 new SplittableRandom(ClientTestSeeds.seed())),
                         InstantSource.system(),
-                        ended::add),
+                        ended::add,
+                        () -> 0),
                 allowStale);
     }
 

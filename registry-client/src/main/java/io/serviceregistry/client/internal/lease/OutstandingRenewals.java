@@ -1,0 +1,78 @@
+package io.serviceregistry.client.internal.lease;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The renewal requests that have no response yet, in send order. Confined to the scheduler's thread. */
+final class OutstandingRenewals {
+    private final Map<Long, RenewalAttempt> attempts = new LinkedHashMap<>();
+    private final LeaseCounters counts;
+
+    OutstandingRenewals(LeaseCounters counts) {
+        this.counts = counts;
+    }
+
+    void add(RenewalAttempt attempt) {
+        attempts.put(attempt.correlationId, attempt);
+    }
+
+    boolean contains(RenewalAttempt attempt) {
+        return attempts.containsKey(attempt.correlationId);
+    }
+
+    boolean isEmpty() {
+        return attempts.isEmpty();
+    }
+
+    List<RenewalAttempt> snapshot() {
+        return List.copyOf(attempts.values());
+    }
+
+    /** Removes and returns all attempts at a node, and counts their renewals as unanswered. */
+    List<RenewalAttempt> removeAll(String node) {
+        List<RenewalAttempt> lost = new ArrayList<>();
+        for (Iterator<RenewalAttempt> all = attempts.values().iterator(); all.hasNext(); ) {
+            RenewalAttempt attempt = all.next();
+            if (attempt.node.equals(node)) {
+                all.remove();
+                lost.add(attempt);
+            }
+        }
+        lost.stream()
+                .filter(attempt -> !attempt.timedOut) // timed-out attempts are already counted
+                .forEach(attempt -> counts.unanswered(attempt.leases.size()));
+        return lost;
+    }
+
+    /** Removes and returns an attempt, or returns null if the node has no such attempt. */
+    @Nullable
+    RenewalAttempt remove(String node, long correlationId) {
+        RenewalAttempt attempt = attempts.get(correlationId);
+        return attempt != null && attempt.node.equals(node) ? attempts.remove(correlationId) : null;
+    }
+
+    /** Returns the oldest attempt at a node, or null if there is none. */
+    @Nullable
+    RenewalAttempt oldest(String node) {
+        for (RenewalAttempt attempt : attempts.values()) {
+            if (attempt.node.equals(node)) {
+                return attempt;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the time of the next timeout of an attempt or of its stream, or {@code latestNanos} if that is earlier. */
+    long nextTimeoutNanos(long latestNanos, long streamTimeoutNanos) {
+        long next = latestNanos;
+        for (RenewalAttempt attempt : attempts.values()) {
+            long event = attempt.timedOut ? attempt.sentNanos + streamTimeoutNanos : attempt.timeoutNanos;
+            next = event - next < 0 ? event : next;
+        }
+        return next;
+    }
+}

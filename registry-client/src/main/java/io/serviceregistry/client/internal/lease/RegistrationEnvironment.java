@@ -1,0 +1,28 @@
+package io.serviceregistry.client.internal.lease;
+
+import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.ListenerNotifier;
+import io.serviceregistry.client.internal.call.RegistrationRpcs;
+import io.serviceregistry.client.internal.call.SerialScheduler;
+import java.time.InstantSource;
+
+/** The dependencies shared by all registrations of a client. */
+public record RegistrationEnvironment(
+        SerialScheduler scheduler,
+        RegistrationRpcs calls,
+        LeaseRenewer renewer,
+        Backoff backoff,
+        InstantSource wallClock,
+        ListenerNotifier notifier,
+        RegistrationLimiter limiter) {
+
+    public RegistrationEnvironment(
+            SerialScheduler scheduler,
+            RegistrationRpcs calls,
+            LeaseRenewer renewer,
+            Backoff backoff,
+            InstantSource wallClock,
+            ListenerNotifier notifier) {
+        this(scheduler, calls, renewer, backoff, wallClock, notifier, new RegistrationLimiter());
+    }
+}

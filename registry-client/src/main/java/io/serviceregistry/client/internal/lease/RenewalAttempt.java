@@ -1,0 +1,24 @@
+package io.serviceregistry.client.internal.lease;
+
+import java.util.List;
+
+/** One renewal request to one node. Confined to the scheduler's thread. */
+final class RenewalAttempt {
+    final long correlationId;
+    final String node;
+    final List<TrackedLease> leases;
+    final int turn; // number of nodes tried in this round, including this one
+    final long sentNanos;
+    final long timeoutNanos;
+    boolean timedOut;
+
+    RenewalAttempt(
+            long correlationId, String node, List<TrackedLease> leases, int turn, long sentNanos, long timeoutNanos) {
+        this.correlationId = correlationId;
+        this.node = node;
+        this.leases = leases;
+        this.turn = turn;
+        this.sentNanos = sentNanos;
+        this.timeoutNanos = timeoutNanos;
+    }
+}

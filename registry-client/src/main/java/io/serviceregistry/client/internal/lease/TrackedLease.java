@@ -1,0 +1,70 @@
+package io.serviceregistry.client.internal.lease;
+
+import io.serviceregistry.client.internal.call.ClusterIdentity;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The renewal state of one lease. Confined to the scheduler's thread. */
+final class TrackedLease {
+    private static final Logger log = LoggerFactory.getLogger(LeaseRenewer.class);
+
+    /** Maximum attempt timeout, so that a lease with a long TTL does not wait minutes for a hung node. */
+    static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Renewals are sent up to 10% early, so that many clients do not renew in lockstep. */
+    private static final double JITTER = 0.1;
+
+    final long id;
+    final long ttlNanos;
+    final RenewalListener listener;
+    ClusterIdentity cluster;
+    long renewedNanos; // send time of the last successful renewal
+
+    @Nullable
+    RenewalAttempt attempt; // the attempt in flight, if any
+
+    RenewalQueue.@Nullable Entry due; // the current queue entry; any others are stale
+
+    boolean dropped;
+    int denials; // since the last successful renewal
+
+    TrackedLease(long id, ClusterIdentity cluster, long ttlNanos, long renewedNanos, RenewalListener listener) {
+        this.id = id;
+        this.cluster = cluster;
+        this.ttlNanos = ttlNanos;
+        this.renewedNanos = renewedNanos;
+        this.listener = listener;
+    }
+
+    /**
+     * Returns true if the lease id is valid in the responding cluster. Also records a bootstrap id that was assigned after the grant.
+     */
+    boolean belongsTo(ClusterIdentity responding) {
+        if (responding.continues(cluster)) {
+            cluster = responding;
+        }
+        return responding.sharesLease(id, cluster);
+    }
+
+    long attemptNanos() {
+        return Math.min(ttlNanos / 9, MAX_ATTEMPT_NANOS);
+    }
+
+    /** Returns the time of the next renewal, for a jitter between 0 and 1. */
+    long dueAfter(double jitter) {
+        double third = ttlNanos / 3.0;
+        return renewedNanos + (long) (third * (1 - JITTER * jitter));
+    }
+
+    /** Calls the listener and logs any exception, so that other leases are not affected. */
+    void notifyListener(Consumer<RenewalListener> callback) {
+        try {
+            callback.accept(listener);
+        } catch (RuntimeException | Error e) {
+            log.error("The renewal listener of lease {} threw an exception", id, e);
+        }
+    }
+}
