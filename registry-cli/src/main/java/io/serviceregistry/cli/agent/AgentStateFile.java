@@ -5,17 +5,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.io.StagedFiles;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.InstanceKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 
 /** Persists the agent's state across a restart. Only the owner can read the file, because API entries may contain secret headers. */
 public final class AgentStateFile {
@@ -50,11 +49,9 @@ public final class AgentStateFile {
                             .put("status", check.status().name())
                             .put("output", check.output()));
         }
-        Path temporary = Files.createTempFile(Objects.requireNonNull(file.getParent()), ".", ".unfinished"); // mode 600
-        try {
-            Files.move(Files.write(temporary, JSON.writeValueAsBytes(json)), file, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(temporary);
+        try (StagedFiles files = new StagedFiles()) {
+            Files.write(files.stage(file), JSON.writeValueAsBytes(json));
+            files.commit();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.certs;
 
+import io.serviceregistry.cli.io.StagedFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;

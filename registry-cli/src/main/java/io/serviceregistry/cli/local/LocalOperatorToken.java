@@ -1,7 +1,7 @@
 package io.serviceregistry.cli.local;
 
 import io.serviceregistry.cli.certs.CertsFolder;
-import io.serviceregistry.cli.certs.StagedFiles;
+import io.serviceregistry.cli.io.StagedFiles;
 import io.serviceregistry.client.Token;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,10 +1,11 @@
 package io.serviceregistry.cli.local;
 
+import io.serviceregistry.cli.io.StagedFiles;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Properties;
@@ -30,8 +31,10 @@ record PidFile(long pid, Instant started) {
 
     /** Writes the pid file atomically. */
     void write(Path file) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(temporary, "pid=" + pid + "\nstarted=" + started.toEpochMilli() + "\n");
-        Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        try (StagedFiles files = new StagedFiles()) {
+            String text = "pid=" + pid + "\nstarted=" + started.toEpochMilli() + "\n";
+            files.addPublic(file, text.getBytes(StandardCharsets.UTF_8));
+            files.commit();
+        }
     }
 }

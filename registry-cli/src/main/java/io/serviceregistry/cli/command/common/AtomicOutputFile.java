@@ -1,12 +1,12 @@
 package io.serviceregistry.cli.command.common;
 
+import io.serviceregistry.cli.io.StagedFiles;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** An output file that is written atomically, through a temporary file, and that only its owner can read. */
@@ -57,19 +57,14 @@ public final class AtomicOutputFile {
         if (directory == null || !Files.isDirectory(directory)) {
             throw new CliException(CliExitCode.USAGE, "NO_DIRECTORY", directory + " is not a directory");
         }
-        Path temporary =
-                // created with owner-only permissions
-                Files.createTempFile(directory, file.getFileName() + ".", ".unfinished");
-        try {
-            T written = writer.write(temporary);
+        try (StagedFiles files = new StagedFiles()) {
+            T written = writer.write(files.stage(file));
             checkTarget();
-            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            files.commit();
             try (FileChannel directoryChannel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 directoryChannel.force(true);
             }
             return written;
-        } finally {
-            Files.deleteIfExists(temporary);
         }
     }
 }

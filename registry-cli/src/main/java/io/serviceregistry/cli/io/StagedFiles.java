@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.certs;
+package io.serviceregistry.cli.io;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,8 +23,13 @@ public final class StagedFiles implements AutoCloseable {
     }
 
     /** Stages a world-readable file, subject to the umask. */
-    void addPublic(Path file, byte[] content) throws IOException {
+    public void addPublic(Path file, byte[] content) throws IOException {
         add(file, content, "rw-r--r--");
+    }
+
+    /** Stages an empty file that only its owner can read, and returns its temporary path for the caller to fill. */
+    public Path stage(Path file) throws IOException {
+        return stage(file, "rw-------");
     }
 
     /** Renames the staged files to their final names, in the order in which they were added. */
@@ -46,15 +51,20 @@ public final class StagedFiles implements AutoCloseable {
         if (!Files.isDirectory(folder)) {
             Files.createDirectory(folder);
         }
-        Path temporary = Files.createTempFile(
-                folder,
-                file.getFileName() + ".",
-                ".unfinished",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
-        temporaryByTarget.put(file, temporary);
+        Path temporary = stage(file, permissions);
         Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
         if (Files.exists(file) && !Files.getOwner(file).equals(Files.getOwner(temporary))) {
             Files.setOwner(temporary, Files.getOwner(file)); // root may renew the files of the node's user
         }
+    }
+
+    private Path stage(Path file, String permissions) throws IOException {
+        Path temporary = Files.createTempFile(
+                file.toAbsolutePath().getParent(),
+                file.getFileName() + ".",
+                ".unfinished",
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions)));
+        temporaryByTarget.put(file, temporary);
+        return temporary;
     }
 }
