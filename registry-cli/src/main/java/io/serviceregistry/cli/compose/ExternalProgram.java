@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.compose;
 
+import io.serviceregistry.cli.io.LastErrorLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -39,18 +40,9 @@ record ExternalProgram(List<String> baseCommand) {
             setup.accept(builder);
             Process process = builder.start();
             process.getOutputStream().close();
-            List<String> errors = new ArrayList<>();
-            Thread reader = new Thread(
-                    () -> process.errorReader(StandardCharsets.UTF_8)
-                            .lines()
-                            .filter(line -> !line.isBlank())
-                            .forEach(errors::add),
-                    "errors-of-program");
-            reader.start();
+            LastErrorLine error = new LastErrorLine(process);
             String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            int exitCode = process.waitFor();
-            reader.join();
-            return new Result(exitCode, out, errors.isEmpty() ? "" : errors.get(errors.size() - 1));
+            return new Result(process.waitFor(), out, error.await());
         } catch (IOException e) {
             throw new ComposeException("'" + baseCommand.get(0) + "' cannot be run: " + e.getMessage());
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.local;
 
+import io.serviceregistry.cli.io.LastErrorLine;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -73,6 +74,7 @@ public final class OfflineNodeCommand {
         try {
             Process process = new ProcessBuilder(jvm.offlineCommand(distribution, config, arguments)).start();
             process.getOutputStream().close();
+            LastErrorLine stderr = new LastErrorLine(process);
             String last = "";
             try (BufferedReader stdout = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = stdout.readLine(); line != null; line = stdout.readLine()) {
@@ -82,8 +84,7 @@ public final class OfflineNodeCommand {
                     last = line;
                 }
             }
-            // Standard error has at most a few lines, which fit into the pipe buffer until they are read here.
-            String error = lastLine(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
+            String error = stderr.await();
             int exitCode = process.waitFor();
             String words = exitCode == 0 || error.isEmpty() ? last : error;
             return new Result(
@@ -94,10 +95,5 @@ public final class OfflineNodeCommand {
             Thread.currentThread().interrupt();
             throw new LocalClusterException("interrupted while waiting for the node program");
         }
-    }
-
-    private static String lastLine(String text) {
-        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
-        return lines.isEmpty() ? "" : lines.get(lines.size() - 1);
     }
 }

@@ -20,6 +20,8 @@ final class OwnedProcess {
     /** Allowed difference in a process's start time. The OS derives it from the wall clock, which may be adjusted between two reads. */
     private static final Duration START_TOLERANCE = Duration.ofSeconds(2);
 
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(5);
+
     private final ProcessHandle handle;
 
     private OwnedProcess(ProcessHandle handle) {
@@ -87,7 +89,7 @@ final class OwnedProcess {
                 String line = Files.readString(stat);
                 return line.charAt(line.lastIndexOf(')') + 2); // the command name may contain ')'
             }
-            String shown = run(List.of("ps", "-o", "stat=", "-p", Long.toString(pid)));
+            String shown = run(List.of("ps", "-o", "stat=", "-p", Long.toString(pid)), COMMAND_TIMEOUT);
             return shown.isEmpty() ? '?' : shown.charAt(0);
         } catch (IOException e) {
             return '?';
@@ -97,7 +99,7 @@ final class OwnedProcess {
     private void signal(String name) {
         try {
             // Use the shell's built-in kill, because the kill program may not be installed.
-            run(List.of("/bin/sh", "-c", "kill -s \"$0\" \"$1\"", name, Long.toString(pid())));
+            run(List.of("/bin/sh", "-c", "kill -s \"$0\" \"$1\"", name, Long.toString(pid())), COMMAND_TIMEOUT);
         } catch (IOException e) {
             if (!isAlive(pid())) {
                 return; // the process has exited in the meantime
@@ -106,14 +108,16 @@ final class OwnedProcess {
         }
     }
 
-    private static String run(List<String> command) throws IOException {
+    /** Runs a command and returns its output, which is read only after the exit and so must fit into the pipe buffer. */
+    static String run(List<String> command, Duration timeout) throws IOException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try {
-            String output = new String(process.getInputStream().readAllBytes()).trim();
-            if (!process.waitFor(5, TimeUnit.SECONDS)) {
+
+            if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.destroyForcibly();
                 throw new IOException(command.get(0) + " timed out");
             }
+            String output = new String(process.getInputStream().readAllBytes()).trim();
             if (process.exitValue() != 0) {
                 throw new IOException(output);
             }

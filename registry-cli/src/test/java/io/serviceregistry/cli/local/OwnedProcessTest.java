@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.time.PollingDeadline;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,13 @@ class OwnedProcessTest {
     @AfterEach
     void killProcess() {
         process().destroyForcibly();
+    }
+
+    @Test
+    void aHungCommandTimesOut() {
+        assertThatThrownBy(() -> OwnedProcess.run(List.of("tail", "-f", marker), Duration.ofMillis(1)))
+                .isInstanceOf(IOException.class)
+                .hasMessage("tail timed out");
     }
 
     @Test
