@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,7 +32,6 @@ public final class ChaosRun implements AutoCloseable {
     private static final int MIN_FAULT_MILLIS = 500;
     private static final int MAX_FAULT_MILLIS = 6_000;
     private static final int CALLS_BETWEEN_FAULTS = 20; // minimum writes and reads between two faults
-    private static final Runnable NO_FAULT = () -> {};
 
     private final ChaosPlan plan;
     private final List<ComposeNode> nodes;
@@ -47,7 +45,7 @@ public final class ChaosRun implements AutoCloseable {
     private final Map<ContainerFault, Long> injected = new EnumMap<>(ContainerFault.class);
     private final List<ContainerFault> undrawn = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
-    private final AtomicReference<Runnable> revertFault = new AtomicReference<>(NO_FAULT);
+    private final ActiveFault activeFault = new ActiveFault();
     private final AtomicBoolean closed = new AtomicBoolean();
     private final long startNanos;
 
@@ -139,14 +137,9 @@ public final class ChaosRun implements AutoCloseable {
                         node.id(),
                         node.id().equals(leader) ? " (leader)" : "",
                         duration.toMillis() / 1e3));
-        synchronized (revertFault) { // close() must not miss a fault that is being injected
-            if (closed.get()) {
-                throw new InterruptedException("the run was closed");
-            }
-            revertFault.set(faults.inject(kind, node, random));
-        }
+        activeFault.inject(() -> faults.inject(kind, node, random));
         clock.sleep(duration);
-        revertFault.getAndSet(NO_FAULT).run();
+        activeFault.revert();
         injected.merge(kind, 1L, Long::sum);
         long endedNanos = clock.monotonicNanos();
         if (!awaitHealthy()) {
@@ -211,13 +204,12 @@ public final class ChaosRun implements AutoCloseable {
     /** Reverts the active fault, if any, and stops the workload. Thread-safe and idempotent. */
     @Override
     public void close() {
-        boolean first;
-        synchronized (revertFault) {
-            first = closed.compareAndSet(false, true);
-            revertFault.getAndSet(NO_FAULT).run();
-        }
-        if (first) {
-            load.close();
+        try {
+            activeFault.close();
+        } finally {
+            if (closed.compareAndSet(false, true)) {
+                load.close();
+            }
         }
     }
 }

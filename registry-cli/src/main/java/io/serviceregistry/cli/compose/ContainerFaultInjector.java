@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.compose;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,66 +60,89 @@ public final class ContainerFaultInjector {
         return volumes.computeIfAbsent(node, key -> NodeVolume.of(docker, key));
     }
 
-    /** Injects a fault, and returns an action that reverts it. The action must be run exactly once. */
+    /** Injects a fault, and returns an action that reverts it and that may be repeated if it fails. A failed injection is reverted. */
     public Runnable inject(ContainerFault fault, ComposeNode node, RandomGenerator random) {
-        String container = node.container();
-        switch (fault) {
-            case KILL -> {
-                return kill(node);
-            }
-            case PAUSE -> {
-                docker.runChecked("pause", container);
-                return () -> docker.runChecked("unpause", container);
-            }
-            case DISCONNECT -> {
-                List<String> networks = docker.runChecked("inspect", "--format", NETWORKS, container)
-                        .lines()
-                        .filter(line -> !line.isBlank())
-                        .toList();
-                networks.forEach(network -> docker.runChecked("network", "disconnect", network, container));
-                // Restore the service name as an alias, because Docker drops network aliases on disconnect.
-                return () -> networks.forEach(network ->
-                        docker.runChecked("network", "connect", "--alias", node.service(), network, container));
-            }
-            case LOSS -> {
-                return dropPackets(node);
-            }
-            case TEAR -> {
-                return killAndChange(node, volume -> volume.tearLog(random));
-            }
-            case DAMAGE -> {
-                return killAndChange(node, volume -> volume.damageLog(random));
-            }
-            case WIPE -> {
-                return killAndChange(node, NodeVolume::wipe);
-            }
-        }
-        throw new IllegalArgumentException("fault: " + fault + " (expected: a known one)");
+        return switch (fault) {
+            case KILL -> kill(node, () -> {});
+            case PAUSE ->
+                injectOrRevert(
+                        () -> docker.runChecked("pause", node.container()),
+                        () -> docker.runChecked("unpause", node.container()));
+            case DISCONNECT -> disconnect(node);
+            case LOSS -> dropPackets(node);
+            case TEAR -> killAndChange(node, volume -> volume.tearLog(random));
+            case DAMAGE -> killAndChange(node, volume -> volume.damageLog(random));
+            case WIPE -> killAndChange(node, NodeVolume::wipe);
+        };
     }
 
-    private Runnable kill(ComposeNode node) {
-        docker.runChecked("kill", node.container());
-        return () -> docker.runChecked("start", node.container());
+    /** Runs an injection and returns its revert action. Reverts at once on failure, because a failed command may have taken effect. */
+    private static Runnable injectOrRevert(Runnable inject, Runnable revert) {
+        try {
+            inject.run();
+            return revert;
+        } catch (RuntimeException e) {
+            try {
+                revert.run();
+            } catch (RuntimeException alsoFailed) {
+                e.addSuppressed(alsoFailed);
+            }
+            throw e;
+        }
+    }
+
+    private Runnable disconnect(ComposeNode node) {
+        List<String> networks = docker.runChecked("inspect", "--format", NETWORKS, node.container())
+                .lines()
+                .filter(line -> !line.isBlank())
+                .toList();
+        List<String> disconnected = new ArrayList<>();
+        return injectOrRevert(
+                () -> networks.forEach(network -> {
+                    disconnected.add(network);
+                    docker.runChecked("network", "disconnect", network, node.container());
+                }),
+                () -> reconnect(node, disconnected));
+    }
+
+    /** Reconnects a node to each network even if another fails, and leaves the failed ones in the list. */
+    private void reconnect(ComposeNode node, List<String> networks) {
+        ComposeException failure = null;
+        for (String network : List.copyOf(networks)) {
+            try {
+                // Restore the service name as an alias, because Docker drops network aliases on disconnect.
+                docker.runChecked("network", "connect", "--alias", node.service(), network, node.container());
+                networks.remove(network);
+            } catch (ComposeException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    private Runnable kill(ComposeNode node, Runnable afterKill) {
+        return injectOrRevert(
+                () -> {
+                    docker.runChecked("kill", node.container());
+                    afterKill.run();
+                },
+                () -> docker.runChecked("start", node.container()));
     }
 
     private Runnable killAndChange(ComposeNode node, Consumer<NodeVolume> change) {
         NodeVolume volume = volume(node);
-        Runnable restart = kill(node);
-        try {
+        return kill(node, () -> {
             docker.runChecked("wait", node.container());
             change.accept(volume);
-            return restart;
-        } catch (RuntimeException e) {
-            restart.run();
-            throw e;
-        }
+        });
     }
 
     private Runnable dropPackets(ComposeNode node) {
         String process = docker.runChecked("inspect", "--format", "{{.State.Pid}}", node.container())
                 .strip();
-        iptables(process, "-I");
-        return () -> iptables(process, "-D");
+        return injectOrRevert(() -> iptables(process, "-I"), () -> iptables(process, "-D"));
     }
 
     private void iptables(String process, String action) {

@@ -40,6 +40,20 @@ class ContainerFaultInjectorTest {
     }
 
     @Test
+    void aFailedDisconnectReconnectsTheEarlierNetworks() throws IOException {
+        ExternalProgram docker = scripts.program("engine", """
+                case "$*" in
+                  *Networks*) printf 'inner\\nouter\\n' ;;
+                  *outer*) exit 1 ;;
+                esac
+                """);
+        assertThatThrownBy(() ->
+                        new ContainerFaultInjector(docker, docker).inject(ContainerFault.DISCONNECT, NODE, random))
+                .hasMessageContaining("network disconnect outer c2");
+        assertThat(scripts.invocations("engine")).contains("network connect --alias second inner c2");
+    }
+
+    @Test
     void aKilledNodeIsStartedAgain() throws IOException {
         faults.inject(ContainerFault.KILL, NODE, random).run();
         assertThat(scripts.invocations("docker")).containsExactly("kill c2", "start c2");
