@@ -1,5 +1,6 @@
 package io.serviceregistry.client;
 
+import io.serviceregistry.client.internal.UnsharedSortedMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +20,13 @@ public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> i
     public static final WatchedInstances NONE = new WatchedInstances(0, Collections.emptySortedMap());
 
     public WatchedInstances {
-        instances = Collections.unmodifiableSortedMap(instances);
+        instances = Collections.unmodifiableSortedMap(
+                instances instanceof UnsharedSortedMap ? instances : new TreeMap<>(instances));
     }
 
     /** Returns a snapshot that contains a copy of the given instances. */
     public static WatchedInstances copyOf(long revision, Map<InstanceKey, Instance> instances) {
-        return new WatchedInstances(revision, new TreeMap<>(instances));
+        return new WatchedInstances(revision, new UnsharedSortedMap<>(instances));
     }
 
     /** Returns the instances of all watched services, sorted by service and instance id. */

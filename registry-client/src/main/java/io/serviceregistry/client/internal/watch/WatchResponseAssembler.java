@@ -5,6 +5,7 @@ import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.WatchedInstances;
+import io.serviceregistry.client.internal.UnsharedSortedMap;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.proto.v1.WatchChanges;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchResponseAssembler {
 
     private WatchedInstances current = WatchedInstances.NONE;
+    private SortedMap<InstanceKey, Instance> instances = new UnsharedSortedMap<>(Map.of()); // backs current
     private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
     private final Map<InstanceKey, Instance> partialSnapshot = new HashMap<>();
     private final List<InstanceEvent> partialEvents = new ArrayList<>();
@@ -70,7 +71,7 @@ final class WatchResponseAssembler {
             case CHANGES -> changed(response.getChanges());
             case BOOKMARK -> {
                 current = new WatchedInstances(
-                        Math.max(current.revision(), response.getBookmark().getRevision()), current.instances());
+                        Math.max(current.revision(), response.getBookmark().getRevision()), instances);
                 yield null;
             }
             case RESYNC -> {
@@ -83,7 +84,8 @@ final class WatchResponseAssembler {
 
     private WatchUpdate synced(WatchSynced synced) {
         WatchedInstances previous = current;
-        current = WatchedInstances.copyOf(synced.getHeader().getRevision(), partialSnapshot);
+        instances = new UnsharedSortedMap<>(partialSnapshot);
+        current = new WatchedInstances(synced.getHeader().getRevision(), instances);
         cluster = ClusterIdentity.of(synced.getHeader());
         discardPartial();
         return new WatchUpdate.Synced(previous, current, cluster, ClientWatchMapper.emptyReasons(synced));
@@ -96,7 +98,7 @@ final class WatchResponseAssembler {
         }
         List<InstanceEvent> events = List.copyOf(partialEvents);
         partialEvents.clear();
-        SortedMap<InstanceKey, Instance> next = new TreeMap<>(current.instances());
+        SortedMap<InstanceKey, Instance> next = new UnsharedSortedMap<>(instances);
         for (InstanceEvent event : events) {
             Instance instance = event.instance();
             if (instance == null) {
@@ -105,6 +107,7 @@ final class WatchResponseAssembler {
                 next.put(event.key(), instance);
             }
         }
+        instances = next;
         current = new WatchedInstances(changes.getToRevision(), next);
         return new WatchUpdate.Changed(
                 new InstanceChanges(changes.getFromRevision(), changes.getToRevision(), changes.getCoalesced(), events),
