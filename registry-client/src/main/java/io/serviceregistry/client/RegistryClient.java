@@ -410,8 +410,8 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Downloads a backup of the whole registry at one log index, and overwrites an existing file with it. If the sending node fails, the
-     * download restarts from another node. The call deadline does not apply.
+     * Downloads a backup of the whole registry at one log index, and overwrites an existing file with it. If the sending node fails, or
+     * sends nothing for as long as the call deadline, the download restarts from another node. The total duration is not limited.
      *
      * <p>On return, the file is complete, verified and fsynced. After an exception its content is undefined.
      *

@@ -240,7 +240,7 @@ public final class ClientRuntime implements AutoCloseable {
     /** Downloads a backup to a file. Blocks. */
     public BackupSummary backup(Path file, ReadOptions read, BackupProgress progress) throws IOException {
         requireOpen();
-        return new BackupDownloader(channels, selector, scheduler::nowNanos)
+        return new BackupDownloader(channels, selector, scheduler::nowNanos, config.callDeadline())
                 .downloadTo(file, ClientRequestMapper.read(read), progress);
     }
 

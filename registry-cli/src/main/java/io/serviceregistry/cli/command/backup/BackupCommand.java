@@ -57,10 +57,9 @@ public final class BackupCommand extends CommandGroup {
         protected void execute() throws IOException {
             AtomicOutputFile target = AtomicOutputFile.at(file, force);
             BackupSummary summary;
-            List<String> addresses = session.addressesForOneCall();
+            RegistryClient client = session.client();
             try (BackupProgressPrinter progress = new BackupProgressPrinter(session)) {
-                BackupDownload download = new BackupDownload(session, read.options(), progress);
-                summary = target.write(temporary -> download.into(temporary, addresses));
+                summary = target.write(temporary -> client.backup(temporary, read.options(), progress));
             }
             session.print(
                     json(file, summary),

@@ -135,7 +135,7 @@ public final class CliSession {
     }
 
     /** Returns the nodes that {@link #client()} uses. */
-    public List<String> addressesForOneCall() {
+    private List<String> addressesForOneCall() {
         return new TargetAddresses(context, this).running();
     }
 

@@ -1,21 +1,22 @@
 package io.serviceregistry.client.internal.backup;
 
-import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.serviceregistry.client.BackupDamagedException;
 import io.serviceregistry.client.BackupProgress;
 import io.serviceregistry.client.BackupSummary;
+import io.serviceregistry.client.ErrorDetails;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallKind;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.NodeSelector;
+import io.serviceregistry.client.internal.call.TransportErrorText;
 import io.serviceregistry.client.internal.channel.NodeChannelPool;
-import io.serviceregistry.proto.v1.AdminServiceGrpc;
-import io.serviceregistry.proto.v1.BackupRequest;
 import io.serviceregistry.proto.v1.BackupResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
 import java.io.IOException;
@@ -23,9 +24,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.HashSet;
-import java.util.Iterator;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /** Downloads a backup to a file, trying each node in turn until one delivers it intact. Blocking and not thread-safe. */
@@ -33,8 +36,12 @@ public final class BackupDownloader {
     private final NodeChannelPool channels;
     private final NodeSelector selector;
     private final LongSupplier nowNanos;
+    private final Duration idleTimeout;
 
-    public BackupDownloader(NodeChannelPool channels, NodeSelector selector, LongSupplier nowNanos) {
+    /** Creates a downloader that abandons a node if it sends nothing for {@code idleTimeout}. */
+    public BackupDownloader(
+            NodeChannelPool channels, NodeSelector selector, LongSupplier nowNanos, Duration idleTimeout) {
+        this.idleTimeout = idleTimeout;
         this.channels = channels;
         this.selector = selector;
         this.nowNanos = nowNanos;
@@ -68,6 +75,14 @@ public final class BackupDownloader {
                 if (!failure.isRetrySafe() || tried.size() >= selector.ring().size()) {
                     throw failure;
                 }
+            } catch (TimeoutException e) {
+                selector.markFailed(node, nowNanos.getAsLong());
+                if (tried.size() >= selector.ring().size()) {
+                    throw new UnavailableException(
+                            "Backup at " + node + ": " + TransportErrorText.timeout(idleTimeout.toNanos()),
+                            new ErrorDetails(ErrorReason.DEADLINE_PASSED, Outcome.NOT_APPLIED, true, Map.of()),
+                            null);
+                }
             } catch (BackupDamagedException e) {
                 if (tried.size() >= selector.ring().size()) {
                     throw e;
@@ -92,18 +107,15 @@ public final class BackupDownloader {
         return channel;
     }
 
-    private void fetch(String node, Path file, ReadOptions read, BackupProgress progress) throws IOException {
-        var channel = channelTo(node);
-        try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            // Reads the next chunk only after writing the previous one, so a slow disk applies backpressure.
-            Iterator<BackupResponse> parts = ClientCalls.blockingServerStreamingCall(
-                    channel,
-                    AdminServiceGrpc.getBackupMethod(),
-                    CallOptions.DEFAULT,
-                    BackupRequest.newBuilder().setRead(read).build());
+    private void fetch(String node, Path file, ReadOptions read, BackupProgress progress)
+            throws IOException, TimeoutException {
+        Channel channel = channelTo(node);
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
+                BackupChunkReader chunks = new BackupChunkReader(channel, read)) {
             long written = 0;
-            while (parts.hasNext()) {
-                ByteBuffer content = parts.next().getContent().asReadOnlyByteBuffer();
+            BackupResponse chunk;
+            while ((chunk = chunks.next(idleTimeout)) != null) {
+                ByteBuffer content = chunk.getContent().asReadOnlyByteBuffer();
                 written += content.remaining();
                 while (content.hasRemaining()) {
                     out.write(content);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Builds readable messages for attempts that got no response. gRPC's own messages describe its internals. */
-final class TransportErrorText {
+public final class TransportErrorText {
 
     private TransportErrorText() {}
 
@@ -31,7 +31,7 @@ final class TransportErrorText {
     }
 
     /** Returns the message for a call that timed out after the given time. */
-    static String timeout(long nanos) {
+    public static String timeout(long nanos) {
         double seconds = Math.round(nanos / 1e8) / 10.0;
         String waited = seconds == Math.rint(seconds) ? Long.toString((long) seconds) : Double.toString(seconds);
         return "no answer within " + (seconds < 1 ? Duration.ofNanos(nanos).toMillis() + " ms" : waited + " s");
