@@ -1,7 +1,6 @@
 package io.serviceregistry.node.lease;
 
 import io.serviceregistry.node.core.catalog.Instance;
-import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.state.PreservedService;
@@ -9,6 +8,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseOwnerChange;
 import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
@@ -62,12 +62,9 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
     @Override
     public void onChanges(List<ChangeSet> sets, CatalogView view) {
         for (ChangeSet set : sets) {
-            for (InstanceChange change : set.changes()) {
-                if (change.after() != null
-                        && (change.before() == null
-                                || change.before().instance().leaseId()
-                                        != change.after().instance().leaseId())) {
-                    granted.add(new NewLease(change.after().instance().leaseId(), set.revision()));
+            for (LeaseOwnerChange change : set.events(LeaseOwnerChange.class)) {
+                if (change.grantedLeaseId() != LeaseOwnerChange.NO_LEASE) {
+                    granted.add(new NewLease(change.grantedLeaseId(), set.revision()));
                 }
             }
         }

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.catalog;
 
-import io.serviceregistry.node.core.common.Change;
+import io.serviceregistry.node.core.lease.LeaseOwnerChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,4 +13,10 @@ public record InstanceChange(
         InstanceKey key,
         @Nullable InstanceView before,
         @Nullable InstanceView after,
-        ChangeReason reason) implements Change {}
+        ChangeReason reason) implements LeaseOwnerChange {
+    @Override
+    public long grantedLeaseId() {
+        long leaseId = after == null ? NO_LEASE : after.instance().leaseId();
+        return before != null && before.instance().leaseId() == leaseId ? NO_LEASE : leaseId;
+    }
+}
