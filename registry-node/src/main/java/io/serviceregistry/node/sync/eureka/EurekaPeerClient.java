@@ -15,6 +15,7 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -107,7 +108,7 @@ public record EurekaPeerClient(ServerUrl url) {
 
     private HttpURLConnection open(String path) throws IOException {
         HttpURLConnection connection =
-                (HttpURLConnection) URI.create(url + path).toURL().openConnection();
+                (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
         connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
         connection.setReadTimeout(READ_TIMEOUT_MILLIS);
         connection.setInstanceFollowRedirects(false); // the password must not reach another server

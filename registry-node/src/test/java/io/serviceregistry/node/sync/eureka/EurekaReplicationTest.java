@@ -15,6 +15,9 @@ import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.testkit.Fixtures;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -276,6 +279,21 @@ class EurekaReplicationTest {
         replicator.runRound();
         runRoundAfter(30);
         assertThat(eureka.instances.toString()).contains("10.0.0.8");
+    }
+
+    @Test
+    void doesNotSendThePasswordThroughTheProxyOfTheJvm() {
+        ProxySelector original = ProxySelector.getDefault();
+        client.register("ORDERS/a", "");
+        try (FakeEurekaServer proxy = new FakeEurekaServer()) {
+            ProxySelector.setDefault(ProxySelector.of(
+                    new InetSocketAddress("localhost", URI.create(proxy.url()).getPort())));
+            replicator.runRound();
+            assertThat(proxy.calls()).isEmpty();
+            assertThat(eureka.instances).containsOnlyKeys("a");
+        } finally {
+            ProxySelector.setDefault(original);
+        }
     }
 
     private void runRoundAfter(int seconds) {
