@@ -2,13 +2,13 @@ package io.serviceregistry.node.protocol.consul;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
@@ -58,7 +58,7 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
             // Write the status before renewing, so that an expired instance that returns unhealthy never appears
             // healthy.
             return report(call, authorized, listing, status, ConsulCheckDefinition.truncate(output))
-                    .thenCompose(reported -> renew(call, listing));
+                    .thenCompose(reported -> ConditionalWrites.renew(registrations, call.caller(), listing.leaseId()));
         });
     }
 
@@ -109,17 +109,5 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
                 call.caller(),
                 null,
                 new ReportCheck(listing.key(), listing.leaseId(), check.name(), status, output, null));
-    }
-
-    private CompletableFuture<Void> renew(ConsulRequest call, ConsulInstance listing) {
-        return registrations
-                .renew(call.caller(), new long[] {listing.leaseId()})
-                .thenAccept(renewed -> {
-                    if (!renewed.exceptions().unknown().isEmpty()
-                            || !renewed.exceptions().replaced().isEmpty()) {
-                        throw new CommandRejectedException(
-                                renewed.position(), RejectionReason.LEASE_UNKNOWN, 0); // the retry determines the cause
-                    }
-                });
     }
 }

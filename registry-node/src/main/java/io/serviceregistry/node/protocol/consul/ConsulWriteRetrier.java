@@ -3,14 +3,13 @@ package io.serviceregistry.node.protocol.consul;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.auth.RateLimitExceededException;
-import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -20,8 +19,6 @@ import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
@@ -32,18 +29,6 @@ import java.util.stream.Stream;
  * conflict. All of these writes are idempotent. Thread-safe and non-blocking.
  */
 final class ConsulWriteRetrier {
-    /** Maximum number of retries after write conflicts. A client may add all 16 checks of an instance concurrently. */
-    private static final int MAX_CONFLICTS = 16;
-
-    private static final Set<RejectionReason> CONFLICTS = EnumSet.of(
-            RejectionReason.INSTANCE_EXISTS,
-            RejectionReason.INSTANCE_NOT_FOUND,
-            RejectionReason.LEASE_REPLACED,
-            RejectionReason.LEASE_UNKNOWN,
-            RejectionReason.REVISION_MISMATCH,
-            RejectionReason.CHECK_NOT_FOUND,
-            RejectionReason.OVERRIDE_NOT_FOUND);
-
     /** How long a registration is retried while the cluster is unavailable. Exceeds the time to restart all nodes. */
     private static final long RETRY_TIMEOUT_NANOS = Duration.ofMinutes(2).toNanos();
 
@@ -62,7 +47,8 @@ final class ConsulWriteRetrier {
     }
 
     CompletableFuture<Void> write(ConsulRequest call, Function<AuthorizedCatalog, CompletableFuture<?>> write) {
-        return attempt(call, write, MAX_CONFLICTS);
+        return ConditionalWrites.retryOnConflict(() -> catalogs.readForWrite(call.caller())
+                .thenCompose(authorized -> write.apply(authorized).thenRun(() -> {})));
     }
 
     /**
@@ -94,17 +80,6 @@ final class ConsulWriteRetrier {
                 .thenCompose(paused -> write(call, write))
                 .exceptionallyCompose(failure -> isTransient(failure) && clock.monotonicNanos() - deadlineNanos < 0
                         ? retryAfterPause(call, write, deadlineNanos)
-                        : failedFuture(failure));
-    }
-
-    private CompletableFuture<Void> attempt(
-            ConsulRequest call, Function<AuthorizedCatalog, CompletableFuture<?>> write, int retriesLeft) {
-        return catalogs.readForWrite(call.caller())
-                .thenCompose(authorized -> write.apply(authorized).thenRun(() -> {}))
-                .exceptionallyCompose(failure -> retriesLeft > 0
-                                && ApiErrors.cause(failure) instanceof CommandRejectedException rejected
-                                && CONFLICTS.contains(rejected.reason())
-                        ? attempt(call, write, retriesLeft - 1)
                         : failedFuture(failure));
     }
 

@@ -5,7 +5,6 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.api.ApiOperations;
-import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.validation.UnvalidatedInstance;
@@ -18,13 +17,13 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -36,25 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceKey key) {
 
-    /** Maximum number of attempts of a conditional write. Each conflict means that another write to the same instance succeeded. */
-    private static final int MAX_ATTEMPTS = 8;
-
-    private static final Set<RejectionReason> CONFLICTS = Set.of(
-            RejectionReason.INSTANCE_EXISTS,
-            RejectionReason.INSTANCE_NOT_FOUND,
-            RejectionReason.LEASE_REPLACED,
-            RejectionReason.LEASE_UNKNOWN,
-            RejectionReason.REVISION_MISMATCH,
-            RejectionReason.OVERRIDE_NOT_FOUND);
-
     /** Performs the write, if any, that the stored instance requires, and returns the response status. */
     interface WriteStep {
         CompletableFuture<HttpStatus> apply(Optional<InstanceView> found);
-    }
-
-    public static boolean isConflict(Throwable failure) {
-        return ApiErrors.cause(failure) instanceof CommandRejectedException rejected
-                && CONFLICTS.contains(rejected.reason());
     }
 
     /**
@@ -67,17 +50,10 @@ public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, In
 
     /** Reads the instance and runs a registration, retrying on conflicts. The caller also needs the permission for each VIP. */
     CompletableFuture<HttpStatus> readAndWrite(List<String> vips, WriteStep step) {
-        return readAndWrite(vips, step, MAX_ATTEMPTS);
-    }
-
-    private CompletableFuture<HttpStatus> readAndWrite(List<String> vips, WriteStep step, int attempts) {
-        return operations
+        return ConditionalWrites.retryOnConflict(() -> operations
                 .discovery()
                 .findForRegistrant(caller, key, vips, ReadParameters.LINEARIZABLE)
-                .thenCompose(step::apply)
-                .exceptionallyCompose(failure -> attempts > 1 && isConflict(failure)
-                        ? readAndWrite(vips, step, attempts - 1)
-                        : failedFuture(failure));
+                .thenCompose(step::apply));
     }
 
     /**
@@ -92,8 +68,9 @@ public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, In
                 .thenCompose(found -> found.map(InstanceView::instance)
                         .filter(canRenew)
                         .map(existing -> policy.renew(existing, () -> renew(existing))
-                                .exceptionallyCompose(failure ->
-                                        isConflict(failure) ? readAndWrite(fallback) : failedFuture(failure)))
+                                .exceptionallyCompose(failure -> ConditionalWrites.isConflict(failure)
+                                        ? readAndWrite(fallback)
+                                        : failedFuture(failure)))
                         .orElseGet(() -> readAndWrite(fallback)));
     }
 
@@ -180,15 +157,7 @@ public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, In
     }
 
     private CompletableFuture<HttpStatus> renew(Instance existing) {
-        return ok(operations
-                .registrations()
-                .renew(caller, new long[] {existing.leaseId()})
-                .thenAccept(renewed -> {
-                    if (!renewed.exceptions().unknown().isEmpty()
-                            || !renewed.exceptions().replaced().isEmpty()) {
-                        throw new CommandRejectedException(renewed.position(), RejectionReason.LEASE_UNKNOWN, 0);
-                    }
-                }));
+        return ok(ConditionalWrites.renew(operations.registrations(), caller, existing.leaseId()));
     }
 
     private static CompletableFuture<HttpStatus> ok(CompletableFuture<?> write) {

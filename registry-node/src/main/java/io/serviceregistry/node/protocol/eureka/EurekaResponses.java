@@ -13,6 +13,7 @@ import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
 
@@ -41,7 +42,7 @@ final class EurekaResponses {
     static AggregatedHttpResponse failure(Throwable thrown) {
         ProblemDetails problem = ProblemMapper.of(withEurekaFieldNames(thrown), ApiErrors.CallKind.READ);
         boolean retryable = problem.status().equals(HttpStatus.GATEWAY_TIMEOUT)
-                || EurekaInstanceStore.isConflict(thrown)
+                || ConditionalWrites.isConflict(thrown)
                 || ApiErrors.cause(thrown) instanceof FeatureLevelRequiredException;
         return error(retryable ? HttpStatus.SERVICE_UNAVAILABLE : problem.status(), problem.detail());
     }

@@ -10,6 +10,7 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.view.NamespaceView;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.eureka.EurekaContext;
 import io.serviceregistry.node.protocol.eureka.EurekaInstanceStore;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
@@ -90,7 +91,7 @@ final class EurekaInitialImport {
         if (!(ApiErrors.cause(failure) instanceof CommandRejectedException rejected)) {
             return failedFuture(failure);
         }
-        if (!EurekaInstanceStore.isConflict(rejected)) {
+        if (!ConditionalWrites.isConflict(rejected)) {
             logSkipped(instance.id(), rejected);
         }
         return completedFuture(HttpStatus.OK);
