@@ -66,8 +66,8 @@ class ArchitectureTest {
         api:         core feed auth config consistency net replica replication watch
         health:      core feed api config consistency net replica replication
         membership:  core api config replication
-        protocol:    core feed api auth codec config metrics net replication sync watch
-        sync:        core feed api auth config protocol
+        protocol:    core feed api auth codec config metrics net replication watch
+        sync:        core feed api config protocol
         peer:        core api codec config health membership net protocol.common replication
         datadir:     core codec config fault membership net peer raft replication storage
         """;
@@ -151,15 +151,19 @@ class ArchitectureTest {
     @ArchTest
     static void packagesAreFreeOfCycles(JavaClasses node) {
         for (String slice :
-                new String[] {"(*)..", "core.(**)", "codec.(**)", "protocol.(*)..", "raft.(**)", "api.(**)", "net.(**)"
-                }) {
-            slices().matching(NODE + slice)
-                    .should()
-                    .beFreeOfCycles()
-                    .ignoreDependency(resideInAnyPackage(packages("protocol")), resideInAnyPackage(packages("sync")))
-                    .check(node);
+                "(*).. core.(**) codec.(**) protocol.(*).. sync.(*).. raft.(**) api.(**) net.(**)".split(" ", -1)) {
+            slices().matching(NODE + slice).should().beFreeOfCycles().check(node);
         }
     }
+
+    @ArchTest
+    static final ArchRule theReconcilerDependsOnlyOnAClock = classes()
+            .that()
+            .resideInAPackage(NODE + "sync")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(NODE + "sync", NODE + "time", "java..", "org.jspecify.annotations..")
+            .because("a bridge may run outside a node, and a property test drives it with a manual clock");
 
     @ArchTest
     static final ArchRule coreDependsOnNothingButTheLanguage = classes()
@@ -243,7 +247,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule armeriaStaysInHttp =
-            onlyIn("boot sync net.http protocol.consul protocol.eureka " + HTTP_APIS, "com.linecorp.armeria..");
+            onlyIn("boot net.http protocol.consul protocol.eureka " + HTTP_APIS, "com.linecorp.armeria..");
 
     @ArchTest
     static final ArchRule protobufStaysInCodecAndTransports = onlyIn(

@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.RequestMetrics;
 import io.serviceregistry.node.net.limits.PortQuotas;
@@ -18,6 +19,7 @@ import io.serviceregistry.node.protocol.consul.ConsulApiServer;
 import io.serviceregistry.node.protocol.dns.DnsServer;
 import io.serviceregistry.node.protocol.eureka.EurekaApiServer;
 import io.serviceregistry.node.protocol.eureka.EurekaContext;
+import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.grpc.CallExecutorSelector;
 import io.serviceregistry.node.protocol.grpc.GrpcServer;
 import io.serviceregistry.node.protocol.grpc.InProcessGrpcInvoker;
@@ -33,12 +35,18 @@ import io.serviceregistry.node.protocol.rest.RestRoutes;
 import io.serviceregistry.node.protocol.simple.SimpleApiRoutes;
 import io.serviceregistry.node.protocol.ui.UiRoutes;
 import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.sync.bridge.BridgeThread;
+import io.serviceregistry.node.sync.bridge.LocalRegistry;
+import io.serviceregistry.node.sync.consul.ConsulBridge;
+import io.serviceregistry.node.sync.eureka.EurekaBridge;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 
 /** Builds a node's protocol servers for clients, which all call the same API operations. Add a new protocol in {@link #startAll}. */
 record ClientServers(
@@ -81,12 +89,17 @@ record ClientServers(
         http.add(config.consul().protocol(), () -> {
             ConsulApiServer consul = consul();
             servers.add(consul);
+            config.consul().bridge().ifPresent(url -> {
+                ConsulBridge bridge = new ConsulBridge(url, consul.catalogs(), localRegistry());
+                servers.add(new BridgeThread(threadsNamed("consul-bridge"), ConsulBridge.INTERVAL, bridge::runRound));
+            });
             return consul.routes();
         });
         if (config.eureka().protocol().enabled()) {
             EurekaApiServer eureka = eureka();
-            http.add(config.eureka().protocol(), () -> eureka.routes(threads.rpc()));
             servers.add(eureka);
+            Consumer<EurekaListEntry> forwardToPeers = addEurekaBridges(servers);
+            http.add(config.eureka().protocol(), () -> eureka.routes(forwardToPeers, threads.rpc()));
         }
         servers.addAll(http.build(
                 List.of(new CrossOriginPolicy(cluster, tls.mode()), new MemoryLimitedResponses(responses)), calls));
@@ -140,19 +153,35 @@ record ClientServers(
                         cluster,
                         consensus,
                         clock,
-                        task -> NodeThreads.named(config.node().id() + '-' + task),
+                        this::threadsNamed,
                         new Random(new SecureRandom().nextLong())));
     }
 
     private EurekaApiServer eureka() {
-        EurekaContext local = new EurekaContext(
-                cluster.configuredId(),
-                config.eureka().protocol().namespace(),
-                operations,
-                () -> consensus.isLeaderReady() ? consensus.readyTerm() : 0,
-                clock);
+        String namespace = config.eureka().protocol().namespace();
         return new EurekaApiServer(
-                config.eureka().peers(), local, NodeThreads.named(config.node().id() + "-eureka"));
+                new EurekaContext(cluster.configuredId(), namespace, operations, clock), threadsNamed("eureka"));
+    }
+
+    /** Adds a bridge for each Eureka peer, and returns a consumer that forwards an instance to all of them. */
+    private Consumer<EurekaListEntry> addEurekaBridges(List<ProtocolServer> servers) {
+        Consumer<EurekaListEntry> forward = instance -> {};
+        for (ServerUrl url : config.eureka().peers()) {
+            EurekaBridge bridge =
+                    new EurekaBridge(url, config.eureka().protocol().namespace(), localRegistry());
+            servers.add(new BridgeThread(threadsNamed("eureka"), EurekaBridge.INTERVAL, bridge::runRound));
+            forward = forward.andThen(bridge::forward);
+        }
+        return forward;
+    }
+
+    private LocalRegistry localRegistry() {
+        return new LocalRegistry(
+                cluster.configuredId(), operations, () -> consensus.isLeaderReady() ? consensus.readyTerm() : 0, clock);
+    }
+
+    private ThreadFactory threadsNamed(String task) {
+        return NodeThreads.named(config.node().id() + '-' + task);
     }
 
     /**

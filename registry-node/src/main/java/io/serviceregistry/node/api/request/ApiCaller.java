@@ -10,6 +10,9 @@ import java.time.Duration;
  * @param timeout the request timeout
  */
 public record ApiCaller(String address, Duration timeout, RequestCredentials credentials) {
+    /** The node itself, for writes that no client requested. Has all permissions. */
+    public static final ApiCaller INTERNAL = new ApiCaller("", Duration.ofSeconds(10), RequestCredentials.INTERNAL);
+
     /** Returns the smaller of the request timeout and {@code bound}. */
     public Duration timeoutAtMost(Duration bound) {
         return timeout.compareTo(bound) < 0 ? timeout : bound;

@@ -14,9 +14,6 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogUpdater;
 import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.sync.consul.ConsulAgentClient;
-import io.serviceregistry.node.sync.consul.ConsulBridge;
-import io.serviceregistry.node.sync.consul.HttpConsulAgentClient;
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +35,6 @@ import org.slf4j.LoggerFactory;
 /** Assembles the components of the Consul-compatible API and owns their threads. An HTTP server serves its {@link #routes}. */
 public final class ConsulApiServer implements ProtocolServer {
     private static final Logger LOG = LoggerFactory.getLogger(ConsulApiServer.class);
-
-    private static final long BRIDGE_INTERVAL_MILLIS = 1_000;
 
     /** Queue capacity of each response thread, in addition to one slot per blocking query, since these may all be woken at once. */
     private static final int MAX_QUEUED_RESPONSES = 10_000;
@@ -91,11 +86,6 @@ public final class ConsulApiServer implements ProtocolServer {
         TtlCheckTimers timers = new TtlCheckTimers(node.operations().registrations(), node.consensus(), node.clock());
         ConsulCatalogUpdater updater = new ConsulCatalogUpdater(catalogs, waiters, timers, index, node.clock());
         catalogs.start(updater::onChange);
-        config.bridge().ifPresent(url -> {
-            ConsulBridge bridge = bridge(new HttpConsulAgentClient(url));
-            var unused = scheduler("consul-bridge")
-                    .scheduleWithFixedDelay(bridge::tick, 0, BRIDGE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-        });
     }
 
     @Override
@@ -103,14 +93,8 @@ public final class ConsulApiServer implements ProtocolServer {
         threads.forEach(ExecutorService::shutdownNow);
     }
 
-    public ConsulBridge bridge(ConsulAgentClient agent) {
-        return new ConsulBridge(
-                agent,
-                catalogs,
-                node.operations().registrations(),
-                node.cluster().configuredId(),
-                node.consensus()::isLeaderReady,
-                node.clock());
+    public ConsulCatalogCache catalogs() {
+        return catalogs;
     }
 
     int waiting() {

@@ -5,14 +5,11 @@ import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
-import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import java.io.ByteArrayOutputStream;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -31,11 +28,9 @@ import java.util.function.Supplier;
 
 /**
  * An asynchronous HTTP client that forwards requests to the bridged Consul with the bridge's token. Uses no thread while a blocking query
- * waits, and does not follow redirects. Thread-safe.
+ * waits. Thread-safe.
  */
 final class ConsulForwardingClient {
-    static final Duration TIMEOUT = Duration.ofSeconds(10);
-
     /**
      * Maximum number of response bodies that are read concurrently. One change can wake all blocking queries; the remaining bodies wait in
      * their socket buffers.
@@ -45,7 +40,7 @@ final class ConsulForwardingClient {
     private static final long MAX_BODY_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 64);
 
-    private final ServerUrl url;
+    private final ExternalHttpClient consul;
     private final Executor executor;
     private final HttpClient client;
 
@@ -55,14 +50,9 @@ final class ConsulForwardingClient {
 
     /** Creates a client. Tasks on {@code executor} may block on DNS lookups. */
     ConsulForwardingClient(ServerUrl url, Executor executor) {
-        this.url = url;
+        this.consul = ExternalHttpClient.forConsul(url);
         this.executor = executor;
-        this.client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .connectTimeout(TIMEOUT)
-                .executor(executor)
-                .build();
+        this.client = consul.newAsyncTransport(executor);
     }
 
     /**
@@ -122,28 +112,10 @@ final class ConsulForwardingClient {
     }
 
     private HttpRequest request(HttpMethod method, String target, byte[] body, Duration timeout) {
-        return HttpRequest.newBuilder(URI.create(base() + "/v1/" + target))
+        return consul.asyncRequest("/v1/" + target)
                 .method(method.name(), HttpRequest.BodyPublishers.ofByteArray(body))
-                .header("X-Consul-Token", url.password().strip())
                 .timeout(timeout)
                 .build();
-    }
-
-    /**
-     * Returns the base URL. {@link HttpClient} rejects some host names, such as those with an underscore, so they are resolved to an IP
-     * address first.
-     */
-    private ServerUrl base() {
-        if (URI.create(url.toString()).getHost() != null) {
-            return url;
-        }
-        try {
-            HostPort resolved = url.address()
-                    .withHost(url.address().resolve().get(0).getAddress().getHostAddress());
-            return new ServerUrl(url.https(), resolved, url.path(), "");
-        } catch (UnknownHostException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**
@@ -168,7 +140,8 @@ final class ConsulForwardingClient {
                         previous -> {
                             BodyReader reader = new BodyReader();
                             body.subscribe(reader);
-                            return reader.result.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                            return reader.result.orTimeout(
+                                    ExternalHttpClient.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                         },
                         executor);
         readers.add(read.handle((bytes, failure) -> true));

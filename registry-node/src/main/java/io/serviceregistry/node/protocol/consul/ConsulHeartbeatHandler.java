@@ -7,7 +7,6 @@ import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
-import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;

@@ -12,6 +12,7 @@ import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
@@ -77,7 +78,7 @@ final class ForwardingKvApi implements ConsulKvApi {
         }
         long waitMillis = ConsulBlockingQueries.waitMillis(call.parameter("wait"));
         // Consul adds up to 1/16 of the wait time as jitter.
-        Duration timeout = ConsulForwardingClient.TIMEOUT.plusMillis(waitMillis + waitMillis / 16);
+        Duration timeout = ExternalHttpClient.TIMEOUT.plusMillis(waitMillis + waitMillis / 16);
         return authorizeRead(call)
                 .thenCompose(allowed -> withPermits(
                         blockingQueries,
@@ -132,7 +133,7 @@ final class ForwardingKvApi implements ConsulKvApi {
                 otherRequests,
                 1,
                 MAX_OTHER_REQUESTS + " requests",
-                () -> send(call, target, body, ConsulForwardingClient.TIMEOUT, () -> completedFuture(true)));
+                () -> send(call, target, body, ExternalHttpClient.TIMEOUT, () -> completedFuture(true)));
     }
 
     private CompletableFuture<AggregatedHttpResponse> send(

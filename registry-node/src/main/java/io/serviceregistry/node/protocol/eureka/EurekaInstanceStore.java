@@ -15,8 +15,6 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes one registry instance on behalf of a Eureka caller. Eureka's requests depend on the stored record and have no lease id,
  * so each is a read followed by a conditional write, which is retried on a conflict. Non-blocking.
  */
-public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceKey key) {
+record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceKey key) {
 
     /** Performs the write, if any, that the stored instance requires, and returns the response status. */
     interface WriteStep {
@@ -74,7 +72,7 @@ public record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, In
                         .orElseGet(() -> readAndWrite(fallback)));
     }
 
-    public CompletableFuture<HttpStatus> register(@Nullable Instance existing, EurekaInstance next) {
+    CompletableFuture<HttpStatus> register(@Nullable Instance existing, EurekaInstance next) {
         UnvalidatedInstance draft = EurekaMapper.draft(existing == null ? key : existing.key(), next);
         return ok(
                 operations.registrations().replace(caller, draft, existing == null ? 0 : existing.modifiedRevision()));

@@ -10,7 +10,6 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.LenientQueryString;
 import io.serviceregistry.node.protocol.http.RawRequestPath;
-import io.serviceregistry.node.sync.eureka.EurekaPeerClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +59,7 @@ record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, Strin
     }
 
     boolean isFromPeer() {
-        return Boolean.parseBoolean(headers.get(EurekaPeerClient.REPLICATION_HEADER));
+        return Boolean.parseBoolean(headers.get(EurekaApiServer.REPLICATION_HEADER));
     }
 
     boolean acceptsGzip() {

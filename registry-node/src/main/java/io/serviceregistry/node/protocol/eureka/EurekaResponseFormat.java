@@ -10,7 +10,7 @@ import java.util.Locale;
  * The JSON and XML formats of Eureka responses, as the text fragments that surround the encoded instances. Application names and hash codes
  * need no escaping.
  */
-public enum EurekaResponseFormat {
+enum EurekaResponseFormat {
     JSON,
     XML;
 
@@ -20,7 +20,7 @@ public enum EurekaResponseFormat {
         return accepted.toLowerCase(Locale.ROOT).contains("json") ? JSON : XML;
     }
 
-    public String contentType() {
+    String contentType() {
         return either("application/json", "application/xml");
     }
 

@@ -12,50 +12,82 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
+import io.serviceregistry.node.sync.bridge.LocalRegistry;
 import java.io.IOException;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
-/**
- * The catalog of a real Consul, as read by the bridge.
- *
- * @param originals the services registered in Consul, in the form in which they are imported
- * @param copies the instances that this cluster exported, each with its {@linkplain ExportedConsulService#fingerprint fingerprint}
- * @param unreadable descriptions of the entries that cannot be imported, with the reasons
- * @param failedServices the services whose instances Consul failed to return
- */
-record RemoteConsulCatalog(
-        List<ConsulRegistration> originals,
-        Map<ExportedConsulService.Location, String> copies,
-        List<String> unreadable,
-        Set<String> failedServices) {
+/** The catalog of a real Consul, as the bridge read it at one time. */
+final class RemoteConsulCatalog {
+    /** The services registered in Consul, in the form in which they are imported. */
+    final List<ConsulRegistration> originals = new ArrayList<>();
+
+    /** The instances that this cluster exported, each with its {@linkplain ConsulExporter#fingerprint fingerprint}. */
+    final Map<ConsulExporter.Location, String> copies = new HashMap<>();
+
+    /** Descriptions of the entries that cannot be imported, with the reasons. */
+    final List<String> unreadable = new ArrayList<>();
+
+    /** The services whose instances Consul failed to return. */
+    final Set<String> failedServices = new HashSet<>();
+
+    private final ConsulAgentClient agent;
+    private final LocalRegistry registry;
+    private final long readAtNanos;
+    private boolean written;
+
     /** Reads the whole catalog. Throws {@link IOException} if Consul is unreachable. */
-    static RemoteConsulCatalog read(ConsulAgentClient agent, String clusterId) throws IOException {
+    RemoteConsulCatalog(ConsulAgentClient agent, LocalRegistry registry) throws IOException {
+        this.agent = agent;
+        this.registry = registry;
         JsonNode names = agent.get("catalog/services").json();
         // If the token lacks permissions, Consul returns an empty catalog and no error.
         if (!names.has(ConsulCatalogQueries.CONSUL_SERVICE)) {
             throw new IOException(
                     "the catalog lacks the service consul (expected: a token that can read all services and nodes)");
         }
-        RemoteConsulCatalog catalog =
-                new RemoteConsulCatalog(new ArrayList<>(), new HashMap<>(), new ArrayList<>(), new HashSet<>());
         for (Map.Entry<String, JsonNode> service : names.properties()) {
             String name = service.getKey();
             if (name.matches("(?s)(.*/)?\\.{0,2}(/.*)?")) { // Consul would redirect the path of such a name
-                catalog.unreadable.add(MessageEscaper.quote(name) + " cannot be requested from Consul");
+                unreadable.add(MessageEscaper.quote(name) + " cannot be requested from Consul");
             } else if (!name.equals(ConsulCatalogQueries.CONSUL_SERVICE)) {
-                catalog.addService(agent, name, clusterId);
+                addService(name);
             }
         }
-        return catalog;
+        this.readAtNanos = registry.clock().monotonicNanos();
     }
 
-    private void addService(ConsulAgentClient agent, String name, String clusterId) throws IOException {
+    /** Returns true if the bridge has written to Consul since this catalog was read, or if the read is older than {@code maxAge}. */
+    boolean isStale(Duration maxAge) {
+        return written || registry.clock().monotonicNanos() - readAtNanos >= maxAge.toNanos();
+    }
+
+    /** Queries Consul for a node's existence, without using the earlier read. */
+    boolean hasNode(String node) throws IOException {
+        return agent.get("catalog/node/" + node).json().hasNonNull("Node");
+    }
+
+    /** Sends a write to Consul. If Consul rejects it, reports the reason and returns false. */
+    boolean put(String path, JsonNode body, Consumer<String> rejected) throws IOException {
+        registry.requireLeadership();
+        try {
+            agent.put(path, body);
+            written = true;
+            return true;
+        } catch (ConsulApiException e) {
+            rejected.accept(String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    private void addService(String name) throws IOException {
         try {
             JsonNode entries = agent.get(
                             "health/service/" + URLEncoder.encode(name, UTF_8).replace("+", "%20"))
@@ -63,7 +95,7 @@ record RemoteConsulCatalog(
             if (!entries.isArray()) {
                 throw ConsulApiException.invalid("the response is not a list of instances");
             }
-            entries.forEach(entry -> add(name, entry, clusterId));
+            entries.forEach(entry -> add(name, entry));
         } catch (ConsulApiException e) {
             failedServices.add(name);
             unreadable.add(name + ": " + e.getMessage());
@@ -74,17 +106,15 @@ record RemoteConsulCatalog(
      * Adds one entry of {@code health/service}. Copies exported by any registry cluster are never imported. Consul matches names
      * case-insensitively but lists each spelling separately, so only exact matches are imported.
      */
-    private void add(String name, JsonNode entry, String clusterId) {
-        String copiedBy = entry.path("Node")
-                .path("Meta")
-                .path(ExportedConsulService.BRIDGE_META_KEY)
-                .asText();
-        if (copiedBy.equals(clusterId)) {
+    private void add(String name, JsonNode entry) {
+        String copiedBy =
+                entry.at("/Node/Meta/" + ConsulExporter.BRIDGE_META_KEY).asText();
+        if (copiedBy.equals(registry.clusterId())) {
             copies.put(
-                    new ExportedConsulService.Location(
+                    new ConsulExporter.Location(
                             entry.at("/Node/Node").asText(),
                             entry.at("/Service/ID").asText()),
-                    ExportedConsulService.fingerprint(entry));
+                    ConsulExporter.fingerprint(entry));
         } else if (copiedBy.isEmpty()
                 && entry.at("/Service/Service").asText().equals(name)
                 && entry.at("/Service/Kind").asText().isEmpty()) {

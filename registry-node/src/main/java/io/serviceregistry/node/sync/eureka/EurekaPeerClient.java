@@ -10,31 +10,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.node.config.value.ServerUrl;
-import io.serviceregistry.node.protocol.eureka.EurekaResponseFormat;
+import io.serviceregistry.node.protocol.common.ExternalHttpClient;
+import io.serviceregistry.node.protocol.eureka.EurekaApiServer;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 
-/**
- * A blocking client that calls a real Eureka server as a replication peer. Uses {@code HttpURLConnection}, because {@code java.net.http}
- * rejects host names with an underscore.
- */
-public record EurekaPeerClient(ServerUrl url) {
-    /** The header that marks a request as replication. A Eureka server does not replicate such a request further. */
-    public static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
-
-    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-    private static final int READ_TIMEOUT_MILLIS = 10_000;
-
+/** A blocking client that calls a real Eureka server as a replication peer. */
+record EurekaPeerClient(ExternalHttpClient http) {
     /** Maximum size of a Eureka server's full list: about 250,000 instances, which are parsed one at a time. */
     private static final long MAX_LIST_BYTES = 256 << 20;
 
@@ -46,6 +37,17 @@ public record EurekaPeerClient(ServerUrl url) {
                     .maxDocumentLength(MAX_LIST_BYTES)
                     .build())
             .build());
+
+    static EurekaPeerClient of(ServerUrl url) {
+        Map<String, String> headers = new HashMap<>(Map.of("Accept", "application/json", "Accept-Encoding", "gzip"));
+        headers.put(EurekaApiServer.REPLICATION_HEADER, "true");
+        if (!url.userInfo().isEmpty()) {
+            headers.put(
+                    "Authorization",
+                    "Basic " + Base64.getEncoder().encodeToString(url.userInfo().getBytes(UTF_8)));
+        }
+        return new EurekaPeerClient(new ExternalHttpClient(url, Duration.ofSeconds(2), headers));
+    }
 
     /** Returns the JSON of one call in a replication batch. */
     static ObjectNode call(String action, EurekaInstance instance) {
@@ -63,12 +65,12 @@ public record EurekaPeerClient(ServerUrl url) {
      * until the offending call is isolated.
      */
     List<Integer> send(List<ObjectNode> calls) throws IOException {
+        if (calls.isEmpty()) {
+            return List.of();
+        }
         ObjectNode batch = JSON.createObjectNode();
         batch.putArray("replicationList").addAll(calls);
-        HttpURLConnection connection = open("/peerreplication/batch/");
-        connection.setRequestProperty("Content-Type", EurekaResponseFormat.JSON.contentType());
-        connection.setDoOutput(true);
-        JSON.writeValue(connection.getOutputStream(), batch);
+        HttpURLConnection connection = http.send("POST", "/peerreplication/batch/", batch);
         int status = connection.getResponseCode();
         if (status == HttpURLConnection.HTTP_BAD_REQUEST || status == HttpURLConnection.HTTP_ENTITY_TOO_LARGE) {
             connection.disconnect();
@@ -92,9 +94,14 @@ public record EurekaPeerClient(ServerUrl url) {
         return statuses;
     }
 
+    /** Receives the instances of a Eureka server's list one at a time. */
+    interface InstanceConsumer {
+        void accept(JsonNode instance) throws IOException;
+    }
+
     /** Fetches the server's full list and passes each instance to the consumer. */
-    void fetch(Consumer<JsonNode> instances) throws IOException {
-        try (InputStream response = responseBody(open("/apps/"));
+    void fetch(InstanceConsumer instances) throws IOException {
+        try (InputStream response = responseBody(http.send("GET", "/apps/", null));
                 JsonParser json = JSON.createParser(response)) {
             while (json.nextToken() != null) {
                 if (json.currentToken() == JsonToken.START_ARRAY && "instance".equals(json.currentName())) {
@@ -106,30 +113,12 @@ public record EurekaPeerClient(ServerUrl url) {
         }
     }
 
-    private HttpURLConnection open(String path) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(url + path).toURL().openConnection(Proxy.NO_PROXY);
-        connection.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
-        connection.setReadTimeout(READ_TIMEOUT_MILLIS);
-        connection.setInstanceFollowRedirects(false); // the password must not reach another server
-        connection.setRequestProperty("Accept", EurekaResponseFormat.JSON.contentType());
-        connection.setRequestProperty("Accept-Encoding", "gzip");
-        connection.setRequestProperty(REPLICATION_HEADER, "true");
-        if (!url.userInfo().isEmpty()) {
-            connection.setRequestProperty(
-                    "Authorization",
-                    "Basic " + Base64.getEncoder().encodeToString(url.userInfo().getBytes(UTF_8)));
-        }
-        return connection;
-    }
-
     private static InputStream responseBody(HttpURLConnection connection) throws IOException {
         int status = connection.getResponseCode();
         if (status != HttpURLConnection.HTTP_OK) {
             connection.disconnect();
             throw new IOException(connection.getURL().getPath() + " returned status " + status);
         }
-        InputStream body = connection.getInputStream();
-        return "gzip".equalsIgnoreCase(connection.getContentEncoding()) ? new GZIPInputStream(body) : body;
+        return ExternalHttpClient.body(connection);
     }
 }

@@ -31,8 +31,6 @@ class ConsulKvApiTest {
     private ConsulApiFixture agent;
 
     ConsulKvApiTest() throws IOException {
-        List.of("/v1/catalog", "/v1/health")
-                .forEach(bridgePath -> consul.createContext(bridgePath, HttpExchange::close));
         consul.createContext("/", forwarded::add);
         consul.start();
     }

@@ -1,6 +1,9 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.view.NamespaceView;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -37,7 +40,7 @@ public final class EurekaApiFixture implements AutoCloseable {
     public EurekaApiFixture() {
         try {
             node = GrpcApiFixture.open();
-            context = new EurekaContext("local", "default", node.useCases, leaderTerm::get, node.clock);
+            context = new EurekaContext("local", "default", node.useCases, node.clock);
             server = new HttpServer(
                     GrpcApiFixture.loopback("eureka.port", 0),
                     List.of(
@@ -58,6 +61,14 @@ public final class EurekaApiFixture implements AutoCloseable {
     /** Returns an instance that is not registered through the Eureka API. */
     public static InstanceSpec.Builder spec(String path) {
         return InstanceSpec.builder(Fixtures.key(path)).endpoints(List.of(new Endpoint("", "http://10.0.0.8:80")));
+    }
+
+    public NamespaceView view() {
+        return node.useCases
+                .discovery()
+                .catalog()
+                .namespace(ApiCaller.INTERNAL, "default", ReadParameters.LINEARIZABLE)
+                .join();
     }
 
     String origin() {

@@ -224,12 +224,12 @@ class EurekaFetchHandlerTest {
         EurekaQuery all = new EurekaQuery(EurekaQuery.Kind.ALL, "", "");
         List<DeflatedChunk> before = encoder.encode(
                 all.kind(),
-                all.evaluate(api.context.view(), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
+                all.evaluate(api.view(), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
                 EurekaResponseFormat.JSON);
         api.apply(Fixtures.updateStatus("orders/300", 0, DeclaredStatus.DOWN));
         assertThat(encoder.encode(
                         all.kind(),
-                        all.evaluate(api.context.view(), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
+                        all.evaluate(api.view(), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
                         EurekaResponseFormat.JSON))
                 .hasSizeGreaterThan(4)
                 .filteredOn(part -> !before.contains(part))
@@ -269,7 +269,7 @@ class EurekaFetchHandlerTest {
     }
 
     private List<EurekaApplicationSummaries.Summary> summaries(EurekaApplicationSummaries summaries) {
-        return EurekaApplication.all(api.context.view()).stream()
+        return EurekaApplication.all(api.view()).stream()
                 .map(app -> summaries.of(app, 0))
                 .toList();
     }

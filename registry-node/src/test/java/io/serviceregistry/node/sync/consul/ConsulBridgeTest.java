@@ -6,21 +6,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
-import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.sync.Reconciler;
+import io.serviceregistry.node.sync.bridge.LocalRegistry;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,46 +34,49 @@ import org.junit.jupiter.api.Test;
 class ConsulBridgeTest {
     private final ConsulApiFixture registry = new ConsulApiFixture();
     private final FakeConsul consul = new FakeConsul();
-    private final ConsulBridge bridge = registry.api.bridge(consul);
+    private final LocalRegistry local =
+            new LocalRegistry("local", registry.node.useCases, () -> 1, registry.node.clock);
+    private final ConsulBridge bridge = newBridge();
 
     ConsulBridgeTest() throws Exception {
         consul.register("old", "passing");
         registry.register("'Name':'web','ID':'new','Port':2,'Meta':{'a.b':'1','c':'2'}");
-        bridge.tick();
+        bridge.runRound();
     }
 
     @AfterEach
     void close() throws Exception {
         registry.close();
+        consul.server.stop(0);
     }
 
     @Test
     void copiesEachInstanceOnceAndThenWritesNothing() throws Exception {
         long index = registry.index("catalog/services");
-        int writes = consul.writes;
-        bridge.tick();
-        registry.api.bridge(consul).tick(); // the bridge of a new leader
+        int writes = consul.writes.get();
+        bridge.runRound();
+        newBridge().runRound(); // the bridge of a new leader
 
         assertThat(registry.findValues("ServiceID", "health/service/web?passing"))
                 .containsExactly("new", "old");
         assertThat(consul.entries).containsOnlyKeys("host/old", "registry-local-127.0.0.1/new");
         assertThat(consul.entries.toString()).doesNotContain("a.b");
         assertThat(registry.index("catalog/services")).isEqualTo(index);
-        assertThat(consul.writes).isEqualTo(writes);
+        assertThat(consul.writes).hasValue(writes);
     }
 
     @Test
     void syncsStatusesAndRemovalsAlsoWithAccessControl() throws Exception {
         registry.put("agent/service/maintenance/new?enable=true");
         consul.register("old", "warning");
-        bridge.tick();
+        bridge.runRound();
         assertThat(registry.findValues("ServiceID", "health/state/warning")).containsExactly("old");
         assertThat(consul.entries.toString()).contains("critical");
 
         registry.put("agent/service/deregister/new");
         consul.entries.remove("host/old");
         registry.node.applyAsOperator(new SetClosed(true));
-        bridge.tick();
+        bridge.runRound();
         assertThat(registry.instances("web")).isEmpty();
         assertThat(consul.nodes).containsOnly("host", "registry-local");
     }
@@ -80,9 +89,9 @@ class ConsulBridgeTest {
                 .startsWith("404");
         registry.register("'Name':'web','ID':'old'", "X-Registry-Node", "host");
         List<InstanceView> moved = registry.instances("web");
-        bridge.tick();
+        bridge.runRound();
         consul.entries.remove("host/old");
-        bridge.tick();
+        bridge.runRound();
         assertThat(registry.instances("web")).isEqualTo(moved);
     }
 
@@ -90,14 +99,14 @@ class ConsulBridgeTest {
     void keepsCopiesDuringAnOutageOfEitherSide() {
         for (String path : List.of("catalog/services", "health/service/web")) {
             consul.failing = path;
-            bridge.tick();
+            bridge.runRound();
         }
         consul.failing = "";
         consul.names = "{}"; // Consul's response to a token without permissions
-        bridge.tick();
+        bridge.runRound();
         registry.advanceAndExpire(Duration.ofMinutes(2));
         registry.node.barrier = failedFuture(new NoQuorumException("alone"));
-        bridge.tick();
+        bridge.runRound();
         assertThat(registry.instances("web")).hasSize(2).allMatch(InstanceView::countsAsHealthy);
         assertThat(consul.entries).hasSize(2);
     }
@@ -106,15 +115,41 @@ class ConsulBridgeTest {
     void defersRemovalsAfterConsulRestartsEmpty() {
         consul.entries.clear();
         consul.nodes.clear();
-        bridge.tick();
-        bridge.tick();
+        bridge.runRound();
+        bridge.runRound();
         assertThat(registry.instances("web")).hasSize(2);
         assertThat(consul.entries).hasSize(1);
 
-        registry.node.clock.advance(ConsulBridge.REFILL_TIMEOUT);
-        bridge.tick();
-        bridge.tick();
+        registry.node.clock.advance(Reconciler.REFILL_TIMEOUT);
+        bridge.runRound();
+        bridge.runRound();
         assertThat(registry.instances("web")).hasSize(1);
+    }
+
+    @Test
+    void aPartialReadOfAnEmptiedConsulDoesNotEndTheRefillTimeout() {
+        consul.entries.clear();
+        consul.nodes.clear();
+        consul.failing = "health/service/web";
+        bridge.runRound();
+        consul.failing = "";
+        registry.node.clock.advance(Duration.ofMinutes(1));
+        bridge.runRound();
+        assertThat(registry.instances("web")).hasSize(2);
+    }
+
+    /** The expected values are those of the released versions, which must recognize the copies during an upgrade. */
+    @Test
+    void marksCopiesAsReleasedVersionsDo() throws Exception {
+        assertThat(consul.nodes).contains("registry-local");
+        JsonNode exported = consul.entries.get("registry-local-127.0.0.1/new");
+        assertThat(exported.at("/Node/Meta")).isEqualTo(ConsulApiFixture.json("{'registry-bridge':'local'}"));
+        assertThat(exported.at("/Checks/0/CheckID").asText()).isEqualTo("service:new");
+        assertThat(exported.at("/Checks/0/Notes").asText()).matches("Copy [0-9a-f-]{36}");
+        assertThat(registry.instances("web"))
+                .filteredOn(view -> view.instance().key().instanceId().equals("host/old"))
+                .singleElement()
+                .matches(view -> view.instance().spec().origin().document().contains("\"copied\":true"));
     }
 
     @Test
@@ -123,7 +158,7 @@ class ConsulBridgeTest {
         consul.register("b", "passing");
         consul.names = "{'consul':[],'huge':[],'web':[]}";
         consul.failing = "health/service/huge";
-        bridge.tick();
+        bridge.runRound();
         assertThat(registry.findValues("ServiceID", "catalog/service/web")).containsExactly("new", "b", "old");
     }
 
@@ -131,20 +166,41 @@ class ConsulBridgeTest {
     void sendsTheUrlPasswordAsTheToken() throws Exception {
         registry.node.applyAsOperator(
                 AuthFixtures.grant("bridge", AuthFixtures.rule(AccessVerb.DISCOVER, "*")), new SetClosed(true));
-        ConsulAgentClient agent = new HttpConsulAgentClient(ServerUrl.parse(
-                "url", "http://:" + AuthFixtures.token("bridge") + "@127.0.0.1:" + registry.http.port()));
-        assertThat(RemoteConsulCatalog.read(agent, "other").originals()).hasSize(2);
+        ConsulAgentClient agent = new ConsulAgentClient(ExternalHttpClient.forConsul(ServerUrl.parse(
+                "url", "http://:" + AuthFixtures.token("bridge") + "@127.0.0.1:" + registry.http.port())));
+        assertThat(new RemoteConsulCatalog(agent, local).originals).hasSize(2);
         assertThatThrownBy(() -> agent.put("catalog/deregister", ConsulApiFixture.json("{'Node':'host'}")))
                 .hasMessageStartingWith("Consul returned 403");
     }
 
-    /** An in-memory Consul whose only service with instances is {@code web}. */
-    private static final class FakeConsul implements ConsulAgentClient {
-        final Map<String, JsonNode> entries = new TreeMap<>();
-        final Set<String> nodes = new TreeSet<>();
-        String names = "{'consul':[],'web':[]}";
-        String failing = "";
-        int writes;
+    @Test
+    void doesNotRevealATokenThatIsNotAValidHeaderValue() {
+        ServerUrl url = ServerUrl.parse(
+                "url",
+                "http://:top%0Asecret@127.0.0.1:" + consul.server.getAddress().getPort());
+        assertThatThrownBy(() -> new ConsulAgentClient(ExternalHttpClient.forConsul(url)).get("catalog/services"))
+                .hasMessageNotContaining("secret")
+                .hasNoCause();
+    }
+
+    private ConsulBridge newBridge() {
+        String url = "http://127.0.0.1:" + consul.server.getAddress().getPort();
+        return new ConsulBridge(ServerUrl.parse("url", url), registry.api.catalogs(), local);
+    }
+
+    /** A fake Consul on a loopback socket whose only service with instances is {@code web}. */
+    private static final class FakeConsul {
+        final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        final Map<String, JsonNode> entries = new ConcurrentSkipListMap<>();
+        final Set<String> nodes = new ConcurrentSkipListSet<>();
+        volatile String names = "{'consul':[],'web':[]}";
+        volatile String failing = "";
+        final AtomicInteger writes = new AtomicInteger();
+
+        FakeConsul() throws IOException {
+            server.createContext("/v1/", this::serve);
+            server.start();
+        }
 
         void register(String id, String status) throws IOException {
             put(
@@ -154,21 +210,25 @@ class ConsulBridgeTest {
                                     .formatted(id, status)));
         }
 
-        @Override
-        public Response get(String path) throws IOException {
-            if (path.equals(failing)) {
-                throw new ConsulApiException(500, "No cluster leader");
+        private void serve(HttpExchange exchange) throws IOException {
+            try (exchange) {
+                String path = exchange.getRequestURI().getPath().substring("/v1/".length());
+                if (exchange.getRequestMethod().equals("PUT")) {
+                    put(path, ConsulApiFixture.JSON.readTree(exchange.getRequestBody()));
+                }
+                String node = nodes.contains(path.replace("catalog/node/", "")) ? "{'Node':{}}" : "null";
+                JsonNode json = path.startsWith("health/")
+                        ? ConsulApiFixture.JSON.valueToTree(entries.values())
+                        : ConsulApiFixture.json(path.equals("catalog/services") ? names : node);
+                exchange.getResponseHeaders().add("X-Consul-Index", writes + "/" + entries.size());
+                exchange.getResponseHeaders().add("Connection", "close"); // avoids the delay of Nagle's algorithm
+                exchange.sendResponseHeaders(path.equals(failing) ? 500 : 200, 0);
+                ConsulApiFixture.JSON.writeValue(exchange.getResponseBody(), json);
             }
-            String node = nodes.contains(path.replace("catalog/node/", "")) ? "{'Node':{}}" : "null";
-            JsonNode json = path.startsWith("health/")
-                    ? ConsulApiFixture.JSON.valueToTree(entries.values())
-                    : ConsulApiFixture.json(path.equals("catalog/services") ? names : node);
-            return new Response(json, writes + "/" + entries.size());
         }
 
-        @Override
-        public void put(String path, JsonNode body) {
-            writes++;
+        private void put(String path, JsonNode body) {
+            writes.incrementAndGet();
             String node = body.path("Node").asText();
             if (path.equals("catalog/deregister")) {
                 entries.keySet()

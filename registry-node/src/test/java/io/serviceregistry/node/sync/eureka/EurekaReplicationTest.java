@@ -11,9 +11,11 @@ import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.protocol.eureka.EurekaApiFixture;
+import io.serviceregistry.node.protocol.eureka.EurekaApiServer;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.replication.NoQuorumException;
+import io.serviceregistry.node.sync.bridge.LocalRegistry;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -35,8 +37,10 @@ class EurekaReplicationTest {
     @AutoClose
     private final FakeEurekaServer eureka = new FakeEurekaServer();
 
-    private final EurekaPeerReplicator replicator =
-            new EurekaPeerReplicator(new EurekaPeerClient(ServerUrl.parse("eureka.peers", eureka.url())), api.context);
+    private final EurekaBridge replicator = new EurekaBridge(
+            ServerUrl.parse("eureka.peers", eureka.url()),
+            "default",
+            new LocalRegistry("local", api.node.useCases, api.leaderTerm::get, api.node.clock));
 
     @BeforeEach
     void connect() {
@@ -79,8 +83,7 @@ class EurekaReplicationTest {
         replicator.runRound();
         eureka.unavailable = false;
         runRoundAfter(600);
-        assertThat(api.context
-                        .view()
+        assertThat(api.view()
                         .instances(any -> true)
                         .map(view -> view.instance().key().instanceId()))
                 .containsExactly("here", "new");
@@ -231,7 +234,7 @@ class EurekaReplicationTest {
 
     @Test
     void acceptsOnlyMetadataFromAnEchoedRecord() {
-        EurekaTestClient peer = client.with(EurekaPeerClient.REPLICATION_HEADER, "true");
+        EurekaTestClient peer = client.with(EurekaApiServer.REPLICATION_HEADER, "true");
         String echo = "'overriddenStatus': 'DOWN', 'metadata': {'registry.cluster': 'local', 'k': 'v'}";
         client.register("ORDERS/a", "");
         peer.register("ORDERS/a", echo);

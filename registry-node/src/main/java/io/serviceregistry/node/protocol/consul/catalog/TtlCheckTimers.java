@@ -3,13 +3,13 @@ package io.serviceregistry.node.protocol.consul.catalog;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.replication.ConsensusView;
-import io.serviceregistry.node.sync.consul.ConsulBridge;
 import io.serviceregistry.node.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
@@ -105,7 +105,7 @@ public final class TtlCheckTimers {
         if (writes.tryAcquire()) {
             var unused = completedFuture(listing)
                     .thenCompose(expiring -> registrations.update(
-                            ConsulBridge.INTERNAL_CALLER,
+                            ApiCaller.INTERNAL,
                             null,
                             expiring.checkUpdate(label, CheckStatus.CRITICAL, ConsulInstance.TTL_EXPIRED)))
                     .whenComplete((done, failure) -> writes.release());

@@ -10,7 +10,6 @@ import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.sync.consul.ExportedConsulService;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +30,12 @@ public record ConsulRegistration(
         Map<String, String> meta,
         List<ConsulCheckDefinition> checks,
         ConsulInstanceData.Maintenance maintenance) {
+    /** The metadata keys that Consul accepts. */
+    public static final Pattern META_KEY = Pattern.compile("(?!consul-)[\\w-]{1,128}");
+
+    /** Maximum number of metadata entries that Consul accepts. */
+    public static final int MAX_META = 64;
+
     private static final Pattern ANY_ADDRESS = Pattern.compile("0\\.0\\.0\\.0|[0:]+");
     private static final Pattern HOST = Pattern.compile("[\\w.~:-]*");
     private static final Pattern WITH_PORT = Pattern.compile("[^:]*:[^:]*");
@@ -239,8 +244,8 @@ public record ConsulRegistration(
         Map<String, String> extra = new TreeMap<>(meta);
         extra.keySet().removeAll(InstanceSanitizer.metadata(new TreeMap<>(meta)).keySet());
         extra.keySet()
-                .removeIf(key -> meta.size() > ExportedConsulService.MAX_META
-                        || !ExportedConsulService.META_KEY.matcher(key).matches());
+                .removeIf(
+                        key -> meta.size() > MAX_META || !META_KEY.matcher(key).matches());
         return extra;
     }
 
