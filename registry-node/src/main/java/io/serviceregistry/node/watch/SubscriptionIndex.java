@@ -23,7 +23,9 @@ final class SubscriptionIndex {
     private final Map<ServiceKey, Set<WatchSubscription>> byService = new HashMap<>();
     private final Map<String, Set<WatchSubscription>> byNamespace = new HashMap<>();
     private int group;
-    private int added;
+    
+/** Number of subscriptions added so far. Overflows on a long-running node. */
+private int added;
 
     SubscriptionIndex() {
         for (int i = 0; i < BOOKMARK_GROUPS; i++) {
@@ -32,7 +34,7 @@ final class SubscriptionIndex {
     }
 
     void add(WatchSubscription subscription) {
-        groups.get(added++ % BOOKMARK_GROUPS).add(subscription);
+        groups.get(Math.floorMod(added++, BOOKMARK_GROUPS)).add(subscription);
         WatchFilter filter = subscription.filter();
         if (filter.services().isEmpty()) {
             byNamespace
