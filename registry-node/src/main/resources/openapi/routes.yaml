@@ -156,7 +156,7 @@ paths:
         - name: format
           in: query
           description: "With `addresses`, lists the addresses of each service instead of instance counts."
-          schema: {type: string, enum: [addresses]}
+          schema: {type: string, enum: [counts, addresses]}
         - {$ref: "#/components/parameters/SmallConsistency"}
       responses:
         "200": {description: The services., content: {application/json: {schema: {type: object}}}}

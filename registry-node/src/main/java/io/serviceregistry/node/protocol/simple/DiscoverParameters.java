@@ -32,7 +32,7 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
                 selector(parameters),
                 PreferredZone.NONE,
                 PageRequest.ALL,
-                new ReadParameters(choice("consistency", parameters, Level.LINEARIZABLE, LEVELS), 0, 0));
+                consistency(parameters));
         return new DiscoverParameters(
                 query, choice("order", parameters, InstanceOrder.BY_ID, InstanceOrder.BY_NAME), limit(parameters));
     }
@@ -43,7 +43,11 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
                 "tag, meta.*", "too many or too long", "at most 32 of these parameters, of about 1024 bytes in all");
     }
 
-    private static <T> T choice(String name, QueryParams parameters, T defaultValue, Map<String, T> choices) {
+    static ReadParameters consistency(QueryParams parameters) {
+return new ReadParameters(choice("consistency", parameters, Level.LINEARIZABLE, LEVELS), 0, 0);
+}
+
+private static <T> T choice(String name, QueryParams parameters, T defaultValue, Map<String, T> choices) {
         String given = parameters.get(name);
         if (given == null) {
             return defaultValue;

@@ -54,14 +54,15 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
             if (!format.equals("counts") && !format.equals("addresses")) {
                 throw new FieldValidationException("format", format, "one of addresses, counts");
             }
-            boolean counts = format.equals("counts");
+            ReadParameters read = DiscoverParameters.consistency(ctx.queryParams());
+boolean counts = format.equals("counts");
             ObjectNode services = JsonNodeFactory.instance.objectNode();
             Consumer<ServicesResult> onPage =
                     counts ? page -> addCounts(services, page) : page -> addAddresses(services, page);
             return MemoryLimitedResponses.reservation(ctx)
-                    .build(LIST_BYTES, () -> readPages(HttpCallerResolver.of(ctx), "", onPage))
+                    .build(LIST_BYTES, () -> readPages(HttpCallerResolver.of(ctx), read, "", onPage))
                     .thenCompose(readPages -> readPages)
-                    .thenApply(done -> ok(ctx, counts ? counts(services) : services));
+                    .thenApply(first -> StalenessHeader.addTo(ok(ctx, counts ? counts(services) : services), first.from()));
         });
     }
 
@@ -114,16 +115,16 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
         return new SimpleInstanceJson(result.from().state().timeMillis());
     }
 
-    /** Reads all pages of the service list. Each page is a separate linearizable read, so their revisions may differ. */
+    /** Reads all pages of the service list, and returns the first and so oldest. Each is a separate read, so revisions may differ. */
     private CompletableFuture<ServicesResult> readPages(
-            ApiCaller caller, String token, Consumer<ServicesResult> onPage) {
+            ApiCaller caller, ReadParameters read, String token, Consumer<ServicesResult> onPage) {
         return discovery
-                .services(caller, "", DiscoveryOperations.MAX_PAGE_SIZE, token, ReadParameters.LINEARIZABLE)
+                .services(caller, "", DiscoveryOperations.MAX_PAGE_SIZE, token, read)
                 .thenCompose(page -> {
                     onPage.accept(page);
                     return page.nextPageToken().isEmpty()
                             ? CompletableFuture.completedFuture(page)
-                            : readPages(caller, page.nextPageToken(), onPage);
+                            : readPages(caller, read, page.nextPageToken(), onPage).thenApply(next -> page);
                 });
     }
 

@@ -263,6 +263,7 @@ class InvalidSimpleApiRequestsTest {
                 "/discover/a?meta.=1                 | meta.",
                 "/discover/a?meta.x)=1               | meta.x)",
                 "/services/a/instances?order=first   | order",
+                "/services?consistency=eventual      | consistency",
                 "/services?format=xml                | format"
             })
     void errorNamesTheInvalidParameter(String path, String field) throws Exception {
