@@ -31,6 +31,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import com.linecorp.armeria.server.HttpService;
 
 /**
  * Routes Eureka's REST operations. Reads are served from this node's local state, so they work without a quorum. A node that has not caught
@@ -222,14 +223,14 @@ final class EurekaRoutes implements HttpRoutes {
             String path,
             BiFunction<ServiceRequestContext, EurekaRequest, CompletableFuture<HttpResponse>> response) {
         for (String route : pathVariants(path)) {
-            List<String> segments = List.of(route.substring(1).split("/", -1));
-            server.route()
-                    .methods(method)
-                    .path(route)
-                    .build((ctx, request) -> HttpResponse.of(completedFuture(EurekaRequest.of(ctx, segments))
-                            .thenCompose(call -> response.apply(ctx, call))
-                            .exceptionally(
-                                    failure -> EurekaResponses.failure(failure).toHttpResponse())));
-        }
-    }
+            server.route().methods(method).path(route).build(service(route, response));
+} }
+
+/** Returns the service of a route. Every failure, including one while the request is parsed, becomes a Eureka error response. */
+static HttpService service(String route, BiFunction<ServiceRequestContext, EurekaRequest, CompletableFuture<HttpResponse>> response) {
+List<String> segments = List.of(route.substring(1).split("/", -1));
+return (ctx, request) -> HttpResponse.of(completedFuture(ctx)
+.thenCompose(any -> response.apply(ctx, EurekaRequest.of(ctx, segments)))
+.exceptionally(failure -> EurekaResponses.failure(failure).toHttpResponse()));
+}
 }
