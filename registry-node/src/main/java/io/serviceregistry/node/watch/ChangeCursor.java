@@ -6,16 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Splits the events of one batch of revisions into watch messages of bounded size. Not thread-safe. */
-final class ChangeCursor {
-    private final long fromRevision;
-    private final ChangeLogReader.Batch batch;
-    private final WatchBatchLimits limits;
-
-    ChangeCursor(long fromRevision, ChangeLogReader.Batch batch, WatchBatchLimits limits) {
-        this.fromRevision = fromRevision;
-        this.batch = batch;
-        this.limits = limits;
-    }
+record ChangeCursor(long fromRevision, ChangeLogReader.Batch batch, WatchBatchLimits limits) {
 
     /** Returns the next message of the batch. Only the last one has {@code continues} set to false. */
     Changes next() {

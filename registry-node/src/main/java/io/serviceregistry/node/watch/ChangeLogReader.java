@@ -22,13 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A watcher that is slightly behind receives every change. One that is far behind receives coalesced changes, at most one event per
  * instance and batch. Not thread-safe.
  */
-final class ChangeLogReader {
+record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limits) {
     /** Number of revisions read from the change log at a time when coalescing. */
     private static final int BLOCK_SIZE = 256;
-
-    private final ChangeLog log;
-    private final WatchFilter filter;
-    private final WatchBatchLimits limits;
 
     /** The watch events that lead from one revision to {@code toRevision}. Has no events if no matching instance changed. */
     record Batch(long toRevision, boolean coalesced, Iterator<WatchEvent> events) {}
@@ -36,12 +32,6 @@ final class ChangeLogReader {
     /** The net effect of several changes to one instance: its state before the first and after the last. */
     private record NetChange(
             @Nullable InstanceView before, @Nullable InstanceView after, long revision, ChangeReason reason) {}
-
-    ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limits) {
-        this.log = log;
-        this.filter = filter;
-        this.limits = limits;
-    }
 
     /** Returns the batch that starts at {@code revision}, or empty if that revision is no longer retained. */
     Optional<Batch> next(long revision) {

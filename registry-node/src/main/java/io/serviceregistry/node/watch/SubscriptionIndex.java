@@ -23,9 +23,9 @@ final class SubscriptionIndex {
     private final Map<ServiceKey, Set<WatchSubscription>> byService = new HashMap<>();
     private final Map<String, Set<WatchSubscription>> byNamespace = new HashMap<>();
     private int group;
-    
-/** Number of subscriptions added so far. Overflows on a long-running node. */
-private int added;
+
+    /** Number of subscriptions added so far. Overflows on a long-running node. */
+    private int added;
 
     SubscriptionIndex() {
         for (int i = 0; i < BOOKMARK_GROUPS; i++) {

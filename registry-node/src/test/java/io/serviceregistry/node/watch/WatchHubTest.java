@@ -19,6 +19,7 @@ import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
 import io.serviceregistry.node.watch.WatchMessage.Snapshot;
 import io.serviceregistry.node.watch.WatchMessage.Synced;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.Field;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import java.lang.reflect.Field;
 
 /** Tests the timeouts, limits and counters of the watch hub. {@link WatchSimulation} verifies the contents of its messages. */
 class WatchHubTest {
@@ -63,21 +63,21 @@ class WatchHubTest {
     }
 
     @Test
-void acceptsWatchesAfterTheirCountHasOverflowed() throws ReflectiveOperationException {
-Field index = WatchHub.class.getDeclaredField("subscriptions");
-Field added = SubscriptionIndex.class.getDeclaredField("added");
-index.setAccessible(true);
-added.setAccessible(true);
-added.setInt(index.get(hub), Integer.MAX_VALUE);
+    void acceptsWatchesAfterTheirCountHasOverflowed() throws ReflectiveOperationException {
+        Field index = WatchHub.class.getDeclaredField("subscriptions");
+        Field added = SubscriptionIndex.class.getDeclaredField("added");
+        index.setAccessible(true);
+        added.setAccessible(true);
+        added.setInt(index.get(hub), Integer.MAX_VALUE);
 
-watch();
-watch();
+        watch();
+        watch();
 
-assertThat(sink.sent).hasExactlyElementsOfTypes(Snapshot.class, Synced.class, Snapshot.class, Synced.class);
-}
+        assertThat(sink.sent).hasExactlyElementsOfTypes(Snapshot.class, Synced.class, Snapshot.class, Synced.class);
+    }
 
-@Test
-void aSmallChangeNeedsNoHandOffButNeverOvertakesAQueuedTask() {
+    @Test
+    void aSmallChangeNeedsNoHandOffButNeverOvertakesAQueuedTask() {
         Queue<Runnable> tasks = new ArrayDeque<>();
         hub = new WatchHub(new WatchLimits(100, 1 << 20, 10), this::view, tasks::add, Runnable::run);
         hub.onReset(view());

@@ -86,71 +86,55 @@ public final class ApiErrors {
             return notProposed(notProposed.reason());
         }
         if (cause instanceof FieldValidationException invalid) {
-            return new ErrorDetails(
+            return details(
                     ErrorReason.ERROR_REASON_INVALID_FIELD,
-                    String.valueOf(invalid.getMessage()),
+                    cause,
                     Map.of("field", invalid.field(), "value", invalid.value(), "rule", invalid.rule()));
         }
         if (cause instanceof AuthorizationException denied) {
-            return new ErrorDetails(
+            return details(
                     ErrorReason.valueOf(PREFIX + denied.reason()),
-                    String.valueOf(denied.getMessage()),
+                    cause,
                     Map.of("caller", denied.caller(), "missing", denied.missing()));
         }
         if (cause instanceof RateLimitExceededException over) {
-            return new ErrorDetails(
-                    ErrorReason.ERROR_REASON_OVERLOADED,
-                    String.valueOf(over.getMessage()),
-                    Map.of("limit", Integer.toString(over.limit())));
+            return overLimit(ErrorReason.ERROR_REASON_OVERLOADED, cause, over.limit());
         }
         if (cause instanceof TooManyWaitingReadsException tooMany) {
-            return new ErrorDetails(
-                    ErrorReason.ERROR_REASON_OVERLOADED,
-                    String.valueOf(tooMany.getMessage()),
-                    Map.of("limit", Integer.toString(tooMany.limit())));
+            return overLimit(ErrorReason.ERROR_REASON_OVERLOADED, cause, tooMany.limit());
         }
         if (cause instanceof ResponseMemoryException tooMany) {
-            return new ErrorDetails(
-                    ErrorReason.ERROR_REASON_OVERLOADED,
-                    String.valueOf(tooMany.getMessage()),
-                    Map.of("limit", Long.toString(tooMany.limit())));
+            return overLimit(ErrorReason.ERROR_REASON_OVERLOADED, cause, tooMany.limit());
         }
         if (cause instanceof TooManyWatchesException tooMany) {
-            return new ErrorDetails(
-                    ErrorReason.ERROR_REASON_TOO_MANY_WATCHES,
-                    String.valueOf(tooMany.getMessage()),
-                    Map.of("limit", Integer.toString(tooMany.limit())));
+            return overLimit(ErrorReason.ERROR_REASON_TOO_MANY_WATCHES, cause, tooMany.limit());
         }
         if (cause instanceof WatchTooSlowException tooSlow) {
-            return new ErrorDetails(
+            return details(
                     ErrorReason.ERROR_REASON_WATCH_TOO_SLOW,
-                    String.valueOf(tooSlow.getMessage()),
+                    cause,
                     Map.of("resume_revision", Long.toString(tooSlow.resumeRevision())));
         }
         if (cause instanceof FeatureLevelRequiredException tooLow) {
-            return new ErrorDetails(
+            return details(
                     ErrorReason.ERROR_REASON_FEATURE_LEVEL_TOO_LOW,
-                    String.valueOf(tooLow.getMessage()),
+                    cause,
                     Map.of(
                             "required_level", Integer.toString(tooLow.required()),
                             "feature_level", Integer.toString(tooLow.present())));
         }
         if (cause instanceof RevisionInFutureException future) {
-            return new ErrorDetails(
-                    ErrorReason.ERROR_REASON_REVISION_IN_FUTURE,
-                    String.valueOf(future.getMessage()),
-                    Map.of("limit", Long.toString(future.latest())));
+            return overLimit(ErrorReason.ERROR_REASON_REVISION_IN_FUTURE, cause, future.latest());
         }
         if (cause instanceof NoSuchInstanceException absent) {
-            return new ErrorDetails(
+            return details(
                     ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND,
-                    message(cause),
+                    cause,
                     absent.from().map(ApiErrors::metadata).orElse(Map.of()));
         }
         boolean staleOnly = cause instanceof NotServingException notServing
                 && notServing.reason() == NotServingException.Reason.STALE_READS_ONLY;
-        return new ErrorDetails(
-                plainReason(cause), message(cause), staleOnly ? Map.of("stale_reads", "true") : Map.of());
+        return details(plainReason(cause), cause, staleOnly ? Map.of("stale_reads", "true") : Map.of());
     }
 
     /** Returns error metadata that identifies the state that was read, like the header of a successful response. */
@@ -182,9 +166,6 @@ public final class ApiErrors {
         if (cause instanceof NotFreshEnoughException) {
             return ErrorReason.ERROR_REASON_NOT_FRESH_ENOUGH;
         }
-        if (cause instanceof NoSuchInstanceException) {
-            return ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND;
-        }
         if (cause instanceof NoSuchMemberException) {
             return ErrorReason.ERROR_REASON_MEMBER_NOT_FOUND;
         }
@@ -197,10 +178,16 @@ public final class ApiErrors {
         return ErrorReason.ERROR_REASON_INTERNAL;
     }
 
-    private static String message(Throwable cause) {
-        return plainReason(cause) == ErrorReason.ERROR_REASON_INTERNAL
+    /** Returns an error with the exception's message, unless the exception is unexpected. */
+    private static ErrorDetails details(ErrorReason reason, Throwable cause, Map<String, String> metadata) {
+        String message = reason == ErrorReason.ERROR_REASON_INTERNAL
                 ? "internal error; see the node's log for details"
                 : String.valueOf(cause.getMessage());
+        return new ErrorDetails(reason, message, metadata);
+    }
+
+    private static ErrorDetails overLimit(ErrorReason reason, Throwable cause, long limit) {
+        return details(reason, cause, Map.of("limit", Long.toString(limit)));
     }
 
     private static ErrorDetails notProposed(NotProposedException.Reason reason) {

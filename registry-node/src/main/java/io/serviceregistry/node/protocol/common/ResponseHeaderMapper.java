@@ -14,18 +14,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /** Builds the {@code ResponseHeader}, which identifies the responding node and the state that the response reflects. Thread-safe. */
-public final class ResponseHeaderMapper {
+public record ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consensus, LongSupplier foundingId) {
     private static final Map<Role, NodeRole> ROLES = ProtoEnumMapper.toSchema(Role.class, NodeRole.class, "NODE_ROLE_");
-
-    private final ClusterTopology cluster;
-    private final ConsensusView consensus;
-    private final LongSupplier foundingId;
-
-    public ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consensus, LongSupplier foundingId) {
-        this.cluster = cluster;
-        this.consensus = consensus;
-        this.foundingId = foundingId;
-    }
 
     /** Returns the response header for a write that was applied at the given log position. */
     public ResponseHeader of(CommandPosition position) {

@@ -29,29 +29,21 @@ import java.util.stream.Stream;
 record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses, ConsulJsonBuilder jsonBuilder) {
     CompletableFuture<HttpResponse> services(ConsulRequest call) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
-        return respond(
+        return respondByField(
                 call,
-                authorized -> ConsulResponses.json(
-                        call,
-                        HttpStatus.OK,
-                        ConsulJsonBuilder.byField(
-                                "ID",
-                                servicesOfNode(call, authorized)
-                                        .map(listing -> jsonBuilder.service(authorized.catalog(), listing))
-                                        .filter(filter))));
+                "ID",
+                authorized -> servicesOfNode(call, authorized)
+                        .map(listing -> jsonBuilder.service(authorized.catalog(), listing))
+                        .filter(filter));
     }
 
     CompletableFuture<HttpResponse> checks(ConsulRequest call) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS);
-        return respond(
+        return respondByField(
                 call,
-                authorized -> ConsulResponses.json(
-                        call,
-                        HttpStatus.OK,
-                        ConsulJsonBuilder.byField(
-                                "CheckID",
-                                ConsulJsonBuilder.checks(servicesOfNode(call, authorized))
-                                        .filter(filter))));
+                "CheckID",
+                authorized -> ConsulJsonBuilder.checks(servicesOfNode(call, authorized))
+                        .filter(filter));
     }
 
     CompletableFuture<HttpResponse> service(ConsulRequest call) {
@@ -90,6 +82,14 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
                             .map(listing -> health(authorized, listing))
                             .toList());
         });
+    }
+
+    private CompletableFuture<HttpResponse> respondByField(
+            ConsulRequest call, String field, Function<AuthorizedCatalog, Stream<ObjectNode>> rows) {
+        return respond(
+                call,
+                authorized -> ConsulResponses.json(
+                        call, HttpStatus.OK, ConsulJsonBuilder.byField(field, rows.apply(authorized))));
     }
 
     private CompletableFuture<HttpResponse> respond(

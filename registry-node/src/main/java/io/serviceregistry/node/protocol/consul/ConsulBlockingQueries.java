@@ -42,7 +42,12 @@ import java.util.stream.StreamSupport;
 /**
  * Implements the consistency modes, blocking and response headers of all Consul reads that return an index. Thread-safe and non-blocking.
  */
-final class ConsulBlockingQueries {
+record ConsulBlockingQueries(
+        ConsulCatalogCache catalogs,
+        BlockingQueryWaiters waiters,
+        Function<BlockingQueryTopic, ConsulResponses> responses,
+        BooleanSupplier hasLeader,
+        RandomGenerator random) {
     private static final long DEFAULT_WAIT_MILLIS = 300_000;
     private static final long MAX_WAIT_MILLIS = 600_000;
 
@@ -51,25 +56,6 @@ final class ConsulBlockingQueries {
 
     private static final Duration NAMES_READ_TIMEOUT = Duration.ofSeconds(1);
     private static final List<String> FILTER_PARAMETERS = List.of("tag", "passing", "node-meta", "filter");
-
-    private final ConsulCatalogCache catalogs;
-    private final BlockingQueryWaiters waiters;
-    private final Function<BlockingQueryTopic, ConsulResponses> responses;
-    private final BooleanSupplier hasLeader;
-    private final RandomGenerator random;
-
-    ConsulBlockingQueries(
-            ConsulCatalogCache catalogs,
-            BlockingQueryWaiters waiters,
-            Function<BlockingQueryTopic, ConsulResponses> responses,
-            BooleanSupplier hasLeader,
-            RandomGenerator random) {
-        this.catalogs = catalogs;
-        this.waiters = waiters;
-        this.responses = responses;
-        this.hasLeader = hasLeader;
-        this.random = random;
-    }
 
     /**
      * Runs a read whose response is shared between callers. The result may depend only on the path, the filter parameters and the caller's

@@ -25,22 +25,12 @@ import java.util.stream.Stream;
  * Names in the node's domains are looked up with the caller's permissions, and all others go to the {@link UpstreamResolver}. Confined to the DNS
  * thread, where its futures complete.
  */
-final class HostResolver {
+record HostResolver(DnsZone zone, DnsCatalogLookup lookup, UpstreamResolver upstream) {
     /** Maximum length of a CNAME chain. A longer chain is treated as a loop. */
     private static final int MAX_ALIASES = 12;
 
     /** Maximum number of host names to resolve for an SRV response. With more, none is resolved, and the client resolves its choice. */
     private static final int MAX_SRV_HOSTS = 8;
-
-    private final DnsZone zone;
-    private final DnsCatalogLookup lookup;
-    private final UpstreamResolver upstream;
-
-    HostResolver(DnsZone zone, DnsCatalogLookup lookup, UpstreamResolver upstream) {
-        this.zone = zone;
-        this.lookup = lookup;
-        this.upstream = upstream;
-    }
 
     /**
      * Returns the CNAME chain of each host name that a response needs; a chain stops at a name that does not resolve. Returns empty if the

@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.ApiOperations;
@@ -31,7 +32,6 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import com.linecorp.armeria.server.HttpService;
 
 /**
  * Routes Eureka's REST operations. Reads are served from this node's local state, so they work without a quorum. A node that has not caught
@@ -224,13 +224,15 @@ final class EurekaRoutes implements HttpRoutes {
             BiFunction<ServiceRequestContext, EurekaRequest, CompletableFuture<HttpResponse>> response) {
         for (String route : pathVariants(path)) {
             server.route().methods(method).path(route).build(service(route, response));
-} }
+        }
+    }
 
-/** Returns the service of a route. Every failure, including one while the request is parsed, becomes a Eureka error response. */
-static HttpService service(String route, BiFunction<ServiceRequestContext, EurekaRequest, CompletableFuture<HttpResponse>> response) {
-List<String> segments = List.of(route.substring(1).split("/", -1));
-return (ctx, request) -> HttpResponse.of(completedFuture(ctx)
-.thenCompose(any -> response.apply(ctx, EurekaRequest.of(ctx, segments)))
-.exceptionally(failure -> EurekaResponses.failure(failure).toHttpResponse()));
-}
+    /** Returns the service of a route. Every failure, including one while the request is parsed, becomes a Eureka error response. */
+    static HttpService service(
+            String route, BiFunction<ServiceRequestContext, EurekaRequest, CompletableFuture<HttpResponse>> response) {
+        List<String> segments = List.of(route.substring(1).split("/", -1));
+        return (ctx, request) -> HttpResponse.of(completedFuture(ctx)
+                .thenCompose(any -> response.apply(ctx, EurekaRequest.of(ctx, segments)))
+                .exceptionally(failure -> EurekaResponses.failure(failure).toHttpResponse()));
+    }
 }

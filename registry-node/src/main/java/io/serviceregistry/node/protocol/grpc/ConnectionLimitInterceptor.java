@@ -4,9 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.serviceregistry.node.api.error.NotServingException;
-import io.serviceregistry.node.protocol.common.ApiErrors;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -23,10 +21,7 @@ final class ConnectionLimitInterceptor implements ServerInterceptor {
         if (rejection.isEmpty()) {
             return next.startCall(call, headers);
         }
-        StatusRuntimeException full = GrpcErrorMapper.toStatus(
-                new NotServingException(NotServingException.Reason.NOT_READY, rejection.get()),
-                ApiErrors.CallKind.WRITE);
-        call.close(full.getStatus(), full.getTrailers());
-        return new ServerCall.Listener<>() {};
+        return GrpcErrorMapper.reject(
+                call, new NotServingException(NotServingException.Reason.NOT_READY, rejection.get()));
     }
 }

@@ -5,6 +5,7 @@ import com.google.protobuf.Duration;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
@@ -52,6 +53,13 @@ public final class GrpcErrorMapper {
                         .withDescription(status.getMessage())
                         .withCause(thrown),
                 trailers);
+    }
+
+    /** Closes a call that has not started with the error for an exception, and returns a listener that ignores its messages. */
+    static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, RuntimeException cause) {
+        StatusRuntimeException error = toStatus(cause, CallKind.WRITE);
+        call.close(error.getStatus(), error.getTrailers());
+        return new ServerCall.Listener<>() {};
     }
 
     /**

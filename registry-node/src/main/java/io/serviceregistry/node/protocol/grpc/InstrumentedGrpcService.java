@@ -18,18 +18,9 @@ import io.serviceregistry.node.time.Clock;
  * Wraps a gRPC service to report the outcome and duration of each call to a {@link CallMetricsRecorder}. The recorder of each method is looked up
  * once, when the service is bound.
  */
-public final class InstrumentedGrpcService implements BindableService {
+public record InstrumentedGrpcService(BindableService service, CallMetricsRecorder observer, Clock clock)
+        implements BindableService {
     private static final String PROTOCOL = "grpc";
-
-    private final BindableService service;
-    private final CallMetricsRecorder observer;
-    private final Clock clock;
-
-    public InstrumentedGrpcService(BindableService service, CallMetricsRecorder observer, Clock clock) {
-        this.service = service;
-        this.observer = observer;
-        this.clock = clock;
-    }
 
     @Override
     public ServerServiceDefinition bindService() {

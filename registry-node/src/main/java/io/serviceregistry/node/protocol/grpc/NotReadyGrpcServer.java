@@ -1,12 +1,9 @@
 package io.serviceregistry.node.protocol.grpc;
 
 import io.grpc.HandlerRegistry;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Server;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
-import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.net.listener.GrpcTlsNegotiator;
@@ -14,7 +11,6 @@ import io.serviceregistry.node.net.listener.GrpcTransport;
 import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
-import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,12 +53,6 @@ public final class NotReadyGrpcServer implements ProtocolServer {
         server.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private <Q, A> ServerCall.Listener<Q> reject(ServerCall<Q, A> call, Metadata headers) {
-        StatusRuntimeException notReady = GrpcErrorMapper.toStatus(reason.get(), ApiErrors.CallKind.WRITE);
-        call.close(notReady.getStatus(), notReady.getTrailers());
-        return new ServerCall.Listener<>() {};
-    }
-
     private final class AnyMethod extends HandlerRegistry {
         @Override
         public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
@@ -72,7 +62,7 @@ public final class NotReadyGrpcServer implements ProtocolServer {
                             .setFullMethodName(name)
                             .setType(MethodDescriptor.MethodType.UNKNOWN)
                             .build(),
-                    NotReadyGrpcServer.this::reject);
+                    (call, headers) -> GrpcErrorMapper.reject(call, reason.get()));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
@@ -23,24 +24,32 @@ public final class UnaryResponder {
     private UnaryResponder() {}
 
     /**
-     * Invokes an API operation, reserves response memory, and sends the converted result.
+     * Invokes a read operation for the current caller, reserves response memory, and sends the converted result.
      *
      * @param operation converts the request and starts the operation; may throw the operation's exceptions
      * @param toResponse converts the result, on the thread that completes the operation
      */
-    public static <A, R> void handle(
+    public static <A, R> void read(
             StreamObserver<R> observer,
-            CallKind kind,
-            Supplier<CompletableFuture<A>> operation,
+            Function<ApiCaller, CompletableFuture<A>> operation,
             Function<A, R> toResponse) {
+        respond(observer, CallKind.READ, converted(operation, READ_BYTES, toResponse));
+    }
+
+    /** Like {@link #read}, for an operation that may change the state. */
+    public static <A, R> void write(
+            StreamObserver<R> observer,
+            Function<ApiCaller, CompletableFuture<A>> operation,
+            Function<A, R> toResponse) {
+        respond(observer, CallKind.WRITE, converted(operation, 0, toResponse));
+    }
+
+    private static <A, R> Supplier<CompletableFuture<R>> converted(
+            Function<ApiCaller, CompletableFuture<A>> operation, long estimatedBytes, Function<A, R> toResponse) {
         MemoryReservation reservation = ResponseMemoryInterceptor.reservation();
-        long estimate = kind == CallKind.READ ? READ_BYTES : 0;
-        respond(
-                observer,
-                kind,
-                () -> operation
-                        .get()
-                        .thenCompose(result -> reservation.build(estimate, () -> toResponse.apply(result))));
+        return () -> operation
+                .apply(CallerContext.current())
+                .thenCompose(result -> reservation.build(estimatedBytes, () -> toResponse.apply(result)));
     }
 
     /** Invokes an API operation that reserves its own response memory, and sends its result. */

@@ -60,7 +60,6 @@ final class ConnectionLimitDecorator extends SimpleDecoratingHttpService {
 
     private static HttpResponse overloaded(String reason) {
         return ProblemDetails.of(HttpStatus.SERVICE_UNAVAILABLE, "OVERLOADED", reason)
-                .toResponse()
                 .toHttpResponse();
     }
 }

@@ -83,7 +83,6 @@ public final class CrossOriginPolicy implements HttpRoutes {
                         "origin: " + MessageEscaper.quote(origin)
                                 + " (expected: a page of this node, by its IP address, localhost, or the host of a member)",
                         Map.of(ApiErrors.OUTCOME, ApiErrors.NOT_APPLIED))
-                .toResponse()
                 .toHttpResponse();
     }
 

@@ -45,7 +45,6 @@ final class HttpErrorHandler implements ServerErrorHandler {
         LOG.error("Unexpected error in {} {}", ctx.method(), ctx.path(), cause);
         return ProblemDetails.of(
                         HttpStatus.INTERNAL_SERVER_ERROR, "INTERNAL", "internal error; see the node's log for details")
-                .toResponse()
                 .toHttpResponse();
     }
 

@@ -58,7 +58,7 @@ public final class MemoryLimitedResponses implements HttpRoutes {
         } catch (ResponseMemoryException e) {
             // Kind.READ is used for a write too, because the write has been applied and must not be reported as
             // rejected.
-            return ProblemMapper.response(e, CallKind.READ).toHttpResponse();
+            return ProblemMapper.httpResponse(e, CallKind.READ);
         }
     }
 

@@ -23,8 +23,7 @@ public final class NotReadyRoutes implements HttpRoutes {
     public void addTo(ServerBuilder server) {
         server.service(Route.ofCatchAll(), (ctx, request) -> {
             boolean isRead = request.method() == HttpMethod.GET || request.method() == HttpMethod.HEAD;
-            return ProblemMapper.response(reason.get(), isRead ? CallKind.READ : CallKind.WRITE)
-                    .toHttpResponse();
+            return ProblemMapper.httpResponse(reason.get(), isRead ? CallKind.READ : CallKind.WRITE);
         });
     }
 }

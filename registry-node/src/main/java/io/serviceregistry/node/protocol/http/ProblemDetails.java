@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
@@ -35,6 +36,10 @@ public record ProblemDetails(HttpStatus status, String reason, String detail, Ma
 
     public ProblemDetails withStatus(HttpStatus other) {
         return new ProblemDetails(other, reason, detail, particulars);
+    }
+
+    public HttpResponse toHttpResponse() {
+        return toResponse().toHttpResponse();
     }
 
     public AggregatedHttpResponse toResponse() {

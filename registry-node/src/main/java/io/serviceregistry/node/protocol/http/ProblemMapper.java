@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.http;
 import com.google.rpc.Code;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
@@ -44,6 +45,11 @@ public final class ProblemMapper {
     /** Returns the HTTP error response for an exception. */
     public static AggregatedHttpResponse response(Throwable thrown, CallKind kind) {
         return response(of(thrown, kind));
+    }
+
+    /** Returns the HTTP error response for an exception, in the form that a route returns. */
+    public static HttpResponse httpResponse(Throwable thrown, CallKind kind) {
+        return response(thrown, kind).toHttpResponse();
     }
 
     /** Returns the HTTP response for a problem, with {@code Retry-After} if it has a retry delay. */

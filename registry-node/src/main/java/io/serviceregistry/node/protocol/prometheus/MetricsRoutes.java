@@ -42,8 +42,7 @@ public final class MetricsRoutes implements HttpRoutes {
             return HttpResponse.of(CompletableFuture.completedFuture(HttpCallerResolver.of(ctx))
                     .thenCompose(administration::status)
                     .thenApply(allowed -> thread.respond(() -> page(scrape.apply(accept))))
-                    .exceptionally(failure -> ProblemMapper.response(failure, ApiErrors.CallKind.READ)
-                            .toHttpResponse()));
+                    .exceptionally(failure -> ProblemMapper.httpResponse(failure, ApiErrors.CallKind.READ)));
         });
     }
 

@@ -19,7 +19,6 @@ record ScrapeExecutor(Executor executor) {
                             HttpStatus.SERVICE_UNAVAILABLE,
                             "OVERLOADED",
                             "too many pending scrapes, or the node is stopping: retry at the next scrape interval")
-                    .toResponse()
                     .toHttpResponse();
         }
     }

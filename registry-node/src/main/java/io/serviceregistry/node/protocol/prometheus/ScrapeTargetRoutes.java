@@ -54,16 +54,13 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
     }
 
     private CompletableFuture<HttpResponse> targets(ServiceRequestContext ctx) {
-        try {
-            ScrapeTargetParameters params = ScrapeTargetParameters.read(ctx.queryParams());
-            return discovery
-                    .instances(HttpCallerResolver.of(ctx), params.query())
-                    .thenCompose(result -> MemoryLimitedResponses.build(
-                            ctx, estimate(result), () -> page(ctx, result, params.endpoint())))
-                    .exceptionally(ScrapeTargetRoutes::problem);
-        } catch (RuntimeException e) {
-            return CompletableFuture.completedFuture(problem(e));
-        }
+        return CompletableFuture.completedFuture(ctx.queryParams())
+                .thenApply(ScrapeTargetParameters::read)
+                .thenCompose(params -> discovery
+                        .instances(HttpCallerResolver.of(ctx), params.query())
+                        .thenCompose(result -> MemoryLimitedResponses.build(
+                                ctx, estimate(result), () -> page(ctx, result, params.endpoint()))))
+                .exceptionally(failure -> ProblemMapper.httpResponse(failure, CallKind.READ));
     }
 
     private static long estimate(InstancesResult result) {
@@ -85,12 +82,7 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
                             "the target list exceeds " + e.limit()
                                     + " bytes: filter it by service, selector or endpoint",
                             Map.of("limit", Long.toString(e.limit())))
-                    .toResponse()
                     .toHttpResponse();
         }
-    }
-
-    private static HttpResponse problem(Throwable thrown) {
-        return ProblemMapper.response(thrown, CallKind.READ).toHttpResponse();
     }
 }

@@ -21,58 +21,50 @@ record HttpOnlyParameter(String name, boolean inQuery, String type, String descr
                             + " renewal. The response then has no ETag."));
         }
         if (EntityTag.appliesTo(binding)) {
-            extras.add(new HttpOnlyParameter(
+            extras.add(header(
                     "If-None-Match",
-                    false,
-                    "string",
                     "ETags of earlier responses. If one still matches, the response is 304 without a body."));
         }
         if (WritePreconditions.supportsIfMatch(binding)) {
-            extras.add(new HttpOnlyParameter(
+            extras.add(header(
                     "If-Match",
-                    false,
-                    "string",
                     "The ETag of the instance as it was read. If the instance has changed since, the response"
                             + " is 412. Equivalent to `expected_revision`."));
         }
         if (WritePreconditions.supportsIfNoneMatch(binding)) {
-            extras.add(new HttpOnlyParameter(
+            extras.add(header(
                     "If-None-Match",
-                    false,
-                    "string",
                     "With `*`, the response is 412 if the instance exists. Equivalent to `if_absent`."));
         }
         if (binding.isLongPoll()) {
-            extras.add(new HttpOnlyParameter(
-                    LongPollWatchHandler.AFTER,
-                    true,
-                    "string",
+            extras.add(query(
+                    WatchHandler.AFTER,
                     "The `revision` of the previous response, to get the changes since then. If absent, a"
                             + " full snapshot is returned immediately."));
-            extras.add(new HttpOnlyParameter(
-                    LongPollWatchHandler.CLUSTER_ID,
-                    true,
-                    "string",
+            extras.add(query(
+                    WatchHandler.CLUSTER_ID,
                     "The `cluster_id` of the previous response. Defaults to this node's. If it differs, a"
                             + " full snapshot is returned."));
-            extras.add(new HttpOnlyParameter(
-                    LongPollWatchHandler.FOUNDING_ID,
-                    true,
-                    "string",
+            extras.add(query(
+                    WatchHandler.FOUNDING_ID,
                     "The `founding_id` of the previous response. If it differs, a full snapshot is returned."));
-            extras.add(new HttpOnlyParameter(
-                    LongPollWatchHandler.WAIT,
-                    true,
-                    "string",
+            extras.add(query(
+                    WatchHandler.WAIT,
                     "How long to wait for a change, such as `30s` (the default) or `500ms`. Values up to 60s"
                             + " are accepted, but the wait is capped at 45s."));
         } else if (binding.method().isServerStreaming()) {
-            extras.add(new HttpOnlyParameter(
+            extras.add(header(
                     "Last-Event-ID",
-                    false,
-                    "string",
                     "The id of the last event of an earlier stream. The new stream resumes after it."));
         }
         return extras;
+    }
+
+    private static HttpOnlyParameter query(String name, String description) {
+        return new HttpOnlyParameter(name, true, "string", description);
+    }
+
+    private static HttpOnlyParameter header(String name, String description) {
+        return new HttpOnlyParameter(name, false, "string", description);
     }
 }

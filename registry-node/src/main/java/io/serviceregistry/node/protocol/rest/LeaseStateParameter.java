@@ -3,10 +3,8 @@ package io.serviceregistry.node.protocol.rest;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.QueryParams;
-import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
 import io.serviceregistry.proto.v1.Instance;
-import java.util.List;
 
 /**
  * Handles the REST option to include lease state: the renewal count and remaining time of an instance's lease. It is omitted by default, so
@@ -31,11 +29,7 @@ final class LeaseStateParameter {
 
     /** Returns true if the query requests lease state. */
     static boolean isRequested(QueryParams query) {
-        List<String> values = query.getAll(PARAMETER);
-        if (values.size() > 1) {
-            throw FieldValidationException.describing(PARAMETER, values.size() + " of them", "at most one");
-        }
-        return !values.isEmpty() && FieldValueParser.bool(PARAMETER, values.get(0));
+        return FieldValueParser.bool(PARAMETER, RestRequestReader.singleValue(query, PARAMETER, "false"));
     }
 
     /** Sets {@code without_lease_state} if the request has that field, so that the service does not compute the lease state. */

@@ -102,7 +102,7 @@ final class LongPollResponse extends StreamedWatchResponse {
     public synchronized void onFinish(@Nullable Throwable cause) {
         Throwable error = cause == null ? new IllegalStateException("the watch ended without a cause") : cause;
         if (!isStarted()) {
-            respond(ProblemMapper.response(error, CallKind.READ).toHttpResponse());
+            respond(ProblemMapper.httpResponse(error, CallKind.READ));
         } else if (!done) {
             // The status has been sent, so aborting the response is the only way to report the error.
             response().abort();

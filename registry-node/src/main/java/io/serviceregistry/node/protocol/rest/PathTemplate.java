@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The path of a {@code google.api.http} annotation. Each segment is a literal or a request field, such as <code>{key.service}</code>. */
 record PathTemplate(String text) {
@@ -32,11 +34,9 @@ record PathTemplate(String text) {
 
     /** Returns the path for OpenAPI. Variables use the last part of their field name, because equivalent paths must have equal names. */
     String displayName() {
-        List<String> displayName = new ArrayList<>();
-        for (String segment : segments(text)) {
-            displayName.add(isVariable(segment) ? '{' + displayName(field(segment)) + '}' : segment);
-        }
-        return String.join("/", displayName);
+        return Stream.of(segments(text))
+                .map(segment -> isVariable(segment) ? '{' + displayName(field(segment)) + '}' : segment)
+                .collect(Collectors.joining("/"));
     }
 
     /** Returns the variable name for a field: the last part of its dotted name. */
@@ -46,13 +46,10 @@ record PathTemplate(String text) {
 
     /** Returns the field names of the path variables, in order. */
     List<String> fields() {
-        List<String> fields = new ArrayList<>();
-        for (String segment : segments(text)) {
-            if (isVariable(segment)) {
-                fields.add(field(segment));
-            }
-        }
-        return fields;
+        return Stream.of(segments(text))
+                .filter(PathTemplate::isVariable)
+                .map(PathTemplate::field)
+                .toList();
     }
 
     /**

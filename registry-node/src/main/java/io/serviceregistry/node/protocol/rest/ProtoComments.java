@@ -1,22 +1,27 @@
 package io.serviceregistry.node.protocol.rest;
 
-import com.google.protobuf.DescriptorProtos.DescriptorProto;
-import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorSet;
-import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import com.google.protobuf.DescriptorProtos.SourceCodeInfo.Location;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** The comments of the {@code .proto} files by fully qualified name. The generated code does not include them. */
 final class ProtoComments {
     private static final String SCHEMA = "/registry/schema.binpb";
+
+    /** The fields of {@code descriptor.proto} that list the schema elements whose comments are used. */
+    private static final Set<String> ELEMENTS =
+            Set.of("message_type", "field", "enum_type", "value", "service", "method");
 
     private final Map<String, String> comments = new HashMap<>();
 
@@ -53,45 +58,16 @@ final class ProtoComments {
 
     /** Returns the name of the element at a {@code SourceCodeInfo} path, which alternates field numbers and indexes, or null. */
     private static @Nullable String name(FileDescriptorProto file, List<Integer> path) {
-        if (path.size() != 2 && path.size() != 4) {
-            return null;
-        }
-        int outer = path.get(1);
-        boolean whole = path.size() == 2;
-        switch (path.get(0)) {
-            case FileDescriptorProto.MESSAGE_TYPE_FIELD_NUMBER -> {
-                DescriptorProto message = file.getMessageType(outer);
-                return whole
-                        ? message.getName()
-                        : path.get(2) == DescriptorProto.FIELD_FIELD_NUMBER
-                                ? message.getName()
-                                        + '.'
-                                        + message.getField(path.get(3)).getName()
-                                : null;
-            }
-            case FileDescriptorProto.ENUM_TYPE_FIELD_NUMBER -> {
-                EnumDescriptorProto type = file.getEnumType(outer);
-                return whole
-                        ? type.getName()
-                        : path.get(2) == EnumDescriptorProto.VALUE_FIELD_NUMBER
-                                ? type.getName()
-                                        + '.'
-                                        + type.getValue(path.get(3)).getName()
-                                : null;
-            }
-            case FileDescriptorProto.SERVICE_FIELD_NUMBER -> {
-                ServiceDescriptorProto service = file.getService(outer);
-                return whole
-                        ? service.getName()
-                        : path.get(2) == ServiceDescriptorProto.METHOD_FIELD_NUMBER
-                                ? service.getName()
-                                        + '.'
-                                        + service.getMethod(path.get(3)).getName()
-                                : null;
-            }
-            default -> {
+        StringJoiner name = new StringJoiner(".");
+        Message element = file;
+        for (int i = 0; i + 1 < path.size(); i += 2) {
+            FieldDescriptor field = element.getDescriptorForType().findFieldByNumber(path.get(i));
+            if (field == null || !ELEMENTS.contains(field.getName())) {
                 return null;
             }
+            element = (Message) element.getRepeatedField(field, path.get(i + 1));
+            name.add((String) element.getField(element.getDescriptorForType().findFieldByName("name")));
         }
+        return path.size() % 2 == 0 ? name.toString() : null;
     }
 }

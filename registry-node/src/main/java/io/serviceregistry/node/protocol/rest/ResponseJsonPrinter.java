@@ -54,7 +54,11 @@ final class ResponseJsonPrinter {
 
     /** Returns the JSON of a response whose instances, if any, have no lease state. */
     String withoutLeaseState(MessageOrBuilder message) {
-        return print(withoutLeaseState, message);
+        try {
+            return withoutLeaseState.print(message);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Returns a writer that prints the JSON directly into the response body, which avoids copying a large response. */
@@ -65,13 +69,5 @@ final class ResponseJsonPrinter {
                 text.append('\n');
             }
         };
-    }
-
-    private static String print(JsonFormat.Printer printer, MessageOrBuilder message) {
-        try {
-            return printer.print(message);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

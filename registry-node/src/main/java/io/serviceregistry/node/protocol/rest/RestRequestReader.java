@@ -64,6 +64,15 @@ final class RestRequestReader {
         return query.build();
     }
 
+    /** Returns the value of a query parameter that must not be repeated. */
+    static String singleValue(QueryParams query, String name, String defaultValue) {
+        List<String> values = query.getAll(name);
+        if (values.size() > 1) {
+            throw FieldValidationException.describing(name, values.size() + " of them", "at most one");
+        }
+        return values.isEmpty() ? defaultValue : values.get(0);
+    }
+
     /** Returns the names of the allowed query parameters. */
     Set<String> queryNames() {
         return queryNames;

@@ -92,12 +92,14 @@ public final class RestRoutes implements HttpRoutes {
     }
 
     private HttpService handler(RestBinding binding, ResponseJsonPrinter printer) {
-        if (binding.isLongPoll()) {
-            return new LongPollWatchHandler(binding, calls, printer, clusterId);
+        RestRequestReader reader = new RestRequestReader(binding);
+        if (!binding.method().isServerStreaming()) {
+            return new UnaryRestHandler(binding, reader, calls, printer, clusterId, executor);
         }
-        return binding.method().isServerStreaming()
-                ? new SseWatchHandler(binding, calls, printer, random)
-                : new UnaryRestHandler(binding, calls, printer, clusterId, executor);
+        WatchHandler watches = new WatchHandler(binding, reader, calls, printer);
+        return binding.isLongPoll()
+                ? (ctx, request) -> watches.poll(ctx, request, clusterId)
+                : (ctx, request) -> watches.stream(ctx, request, random.nextDouble());
     }
 
     /** Marks a path without variables as exact, so that Armeria does not treat a colon in it as a variable. */

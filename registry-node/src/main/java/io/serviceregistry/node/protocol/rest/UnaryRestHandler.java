@@ -24,31 +24,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Serves one unary gRPC method over REST. */
-final class UnaryRestHandler implements HttpService {
-    private final RestBinding binding;
-    private final RestRequestReader reader;
-    private final ApiMethodInvoker calls;
-    private final ResponseJsonPrinter printer;
-    private final String clusterId;
-    private final Executor executor;
-    private final boolean hasEtag;
-
-    /** Responses are serialized on {@code executor}, because printing a large one as JSON is slow. */
-    UnaryRestHandler(
-            RestBinding binding,
-            ApiMethodInvoker calls,
-            ResponseJsonPrinter printer,
-            String clusterId,
-            Executor executor) {
-        this.binding = binding;
-        this.reader = new RestRequestReader(binding);
-        this.calls = calls;
-        this.printer = printer;
-        this.clusterId = clusterId;
-        this.executor = executor;
-        this.hasEtag = EntityTag.appliesTo(binding);
-    }
+/** Serves one unary gRPC method over REST. Responses are serialized on {@code executor}, because printing a large one as JSON is slow. */
+record UnaryRestHandler(
+        RestBinding binding,
+        RestRequestReader reader,
+        ApiMethodInvoker calls,
+        ResponseJsonPrinter printer,
+        String clusterId,
+        Executor executor)
+        implements HttpService {
 
     @Override
     public HttpResponse serve(ServiceRequestContext ctx, HttpRequest request) {
@@ -62,8 +46,7 @@ final class UnaryRestHandler implements HttpService {
         try {
             Optional<ProblemDetails> bodyError = reader.checkBody(request);
             if (bodyError.isPresent()) {
-                return CompletableFuture.completedFuture(
-                        bodyError.get().toResponse().toHttpResponse());
+                return CompletableFuture.completedFuture(bodyError.get().toHttpResponse());
             }
             QueryParams query = reader.query(ctx);
             withLeaseState = LeaseStateParameter.isRequested(query);
@@ -101,7 +84,7 @@ final class UnaryRestHandler implements HttpService {
     private HttpResponse response(
             ServiceRequestContext ctx, RequestHeaders request, Message result, boolean withLeaseState) {
         ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.JSON);
-        if (withLeaseState || !hasEtag) {
+        if (withLeaseState || !EntityTag.appliesTo(binding)) {
             headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
             return MemoryLimitedResponses.send(ctx, headers.build(), printer.body(result, true));
         }

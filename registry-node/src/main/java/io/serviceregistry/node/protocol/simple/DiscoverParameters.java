@@ -44,10 +44,10 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
     }
 
     static ReadParameters consistency(QueryParams parameters) {
-return new ReadParameters(choice("consistency", parameters, Level.LINEARIZABLE, LEVELS), 0, 0);
-}
+        return new ReadParameters(choice("consistency", parameters, Level.LINEARIZABLE, LEVELS), 0, 0);
+    }
 
-private static <T> T choice(String name, QueryParams parameters, T defaultValue, Map<String, T> choices) {
+    private static <T> T choice(String name, QueryParams parameters, T defaultValue, Map<String, T> choices) {
         String given = parameters.get(name);
         if (given == null) {
             return defaultValue;

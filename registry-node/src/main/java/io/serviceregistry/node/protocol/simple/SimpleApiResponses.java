@@ -29,12 +29,10 @@ final class SimpleApiResponses {
         // The server's error handler responds if the body is too large or truncated.
         return HttpResponse.of(request.aggregate()
                 .thenCompose(body -> JsonRequestParser.checkContentType(body)
-                        .map(problem -> CompletableFuture.completedFuture(
-                                problem.toResponse().toHttpResponse()))
+                        .map(problem -> CompletableFuture.completedFuture(problem.toHttpResponse()))
                         .orElseGet(() -> catching(
                                 () -> call.apply(LenientJsonObject.of(JsonRequestParser.read(body))),
-                                failure -> ProblemMapper.response(failure, CallKind.WRITE)
-                                        .toHttpResponse()))));
+                                failure -> ProblemMapper.httpResponse(failure, CallKind.WRITE)))));
     }
 
     /** Runs the call and maps any failure, thrown or asynchronous, to a response. */
@@ -59,7 +57,6 @@ final class SimpleApiResponses {
 
     static HttpResponse notFound(String detail) {
         return ProblemDetails.of(HttpStatus.NOT_FOUND, "INSTANCE_NOT_FOUND", detail)
-                .toResponse()
                 .toHttpResponse();
     }
 }

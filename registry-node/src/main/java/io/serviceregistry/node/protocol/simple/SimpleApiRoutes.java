@@ -97,7 +97,7 @@ public final class SimpleApiRoutes implements HttpRoutes {
                 try {
                     ConditionalHeaders.requireNone(request.headers(), "none: only the calls of /v1/ have conditions");
                 } catch (FieldValidationException e) {
-                    return ProblemMapper.response(e, CallKind.WRITE).toHttpResponse();
+                    return ProblemMapper.httpResponse(e, CallKind.WRITE);
                 }
             }
             return service.serve(ctx, request);

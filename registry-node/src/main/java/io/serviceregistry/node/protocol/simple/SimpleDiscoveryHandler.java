@@ -55,14 +55,15 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
                 throw new FieldValidationException("format", format, "one of addresses, counts");
             }
             ReadParameters read = DiscoverParameters.consistency(ctx.queryParams());
-boolean counts = format.equals("counts");
+            boolean counts = format.equals("counts");
             ObjectNode services = JsonNodeFactory.instance.objectNode();
             Consumer<ServicesResult> onPage =
                     counts ? page -> addCounts(services, page) : page -> addAddresses(services, page);
             return MemoryLimitedResponses.reservation(ctx)
                     .build(LIST_BYTES, () -> readPages(HttpCallerResolver.of(ctx), read, "", onPage))
                     .thenCompose(readPages -> readPages)
-                    .thenApply(first -> StalenessHeader.addTo(ok(ctx, counts ? counts(services) : services), first.from()));
+                    .thenApply(first ->
+                            StalenessHeader.addTo(ok(ctx, counts ? counts(services) : services), first.from()));
         });
     }
 
@@ -124,7 +125,8 @@ boolean counts = format.equals("counts");
                     onPage.accept(page);
                     return page.nextPageToken().isEmpty()
                             ? CompletableFuture.completedFuture(page)
-                            : readPages(caller, read, page.nextPageToken(), onPage).thenApply(next -> page);
+                            : readPages(caller, read, page.nextPageToken(), onPage)
+                                    .thenApply(next -> page);
                 });
     }
 

@@ -80,12 +80,12 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
 
     private static HttpResponse errorResponse(BodyFormat format, LenientJsonObject body, Throwable failure) {
         if (!(ApiErrors.cause(failure) instanceof FieldValidationException invalid)) {
-            return ProblemMapper.response(failure, CallKind.WRITE).toHttpResponse();
+            return ProblemMapper.httpResponse(failure, CallKind.WRITE);
         }
         FieldValidationException named = FieldNameMapper.of(format, body, invalid);
         return format == BodyFormat.NAME_ADDRESS
                 ? SimpleApiResponses.text(HttpStatus.BAD_REQUEST, "Invalid request data: " + named.getMessage())
-                : ProblemMapper.response(named, CallKind.WRITE).toHttpResponse();
+                : ProblemMapper.httpResponse(named, CallKind.WRITE);
     }
 
     /** Runs the call on the instance with this id. An id of another format gets 404 rather than 400, so that the client registers again. */

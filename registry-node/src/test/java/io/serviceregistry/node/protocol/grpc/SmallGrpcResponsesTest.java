@@ -22,7 +22,6 @@ import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.FrozenClient;
 import io.serviceregistry.node.protocol.common.ApiErrors;
-import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
 import java.time.Duration;
@@ -173,11 +172,8 @@ class SmallGrpcResponsesTest {
     }
 
     private void write(Int32Value request, StreamObserver<BytesValue> caller) {
-        UnaryResponder.handle(
-                caller,
-                CallKind.WRITE,
-                () -> CompletableFuture.completedFuture(request),
-                SmallGrpcResponsesTest::responseFor);
+        UnaryResponder.write(
+                caller, any -> CompletableFuture.completedFuture(request), SmallGrpcResponsesTest::responseFor);
         responses.incrementAndGet();
     }
 

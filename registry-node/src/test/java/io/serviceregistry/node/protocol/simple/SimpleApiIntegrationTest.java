@@ -415,8 +415,8 @@ class SimpleApiIntegrationTest {
             http.send("POST", "/register", USERS);
             assertThat(age("/discover/user-service")).isEmpty();
             assertThat(age("/discover/user-service?consistency=local")).contains("250");
-assertThat(age("/services")).isEmpty();
-assertThat(age("/services?consistency=local")).contains("250");
+            assertThat(age("/services")).isEmpty();
+            assertThat(age("/services?consistency=local")).contains("250");
         }
 
         private void register(String address, String more) throws Exception {

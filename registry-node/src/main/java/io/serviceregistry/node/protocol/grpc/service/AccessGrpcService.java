@@ -4,10 +4,8 @@ import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.operation.GrantOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.common.NodeStatusMapper;
 import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
-import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.ListGrantsRequest;
@@ -39,10 +37,9 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
 
     @Override
     public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> granting.self(CallerContext.current()),
+                granting::self,
                 self -> WhoAmIResponse.newBuilder()
                         .setHeader(headers.of(self.from()))
                         .addAllNames(self.names())
@@ -55,11 +52,10 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
 
     @Override
     public void setGrant(SetGrantRequest request, StreamObserver<SetGrantResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> granting.set(
-                        CallerContext.current(),
+                caller -> granting.set(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         AccessControlMapper.command(request)),
                 position -> SetGrantResponse.newBuilder()
@@ -69,11 +65,10 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
 
     @Override
     public void revokeGrant(RevokeGrantRequest request, StreamObserver<RevokeGrantResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> granting.revoke(
-                        CallerContext.current(),
+                caller -> granting.revoke(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         request.getWho()),
                 position -> RevokeGrantResponse.newBuilder()
@@ -83,11 +78,10 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
 
     @Override
     public void listGrants(ListGrantsRequest request, StreamObserver<ListGrantsResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> granting.page(
-                        CallerContext.current(),
+                caller -> granting.page(
+                        caller,
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken(),
                         GrpcRequestMapper.read(request.getRead())),
@@ -102,11 +96,10 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
 
     @Override
     public void setAccessMode(SetAccessModeRequest request, StreamObserver<SetAccessModeResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> granting.setClosed(
-                        CallerContext.current(),
+                caller -> granting.setClosed(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         AccessControlMapper.closed(request)),
                 position -> SetAccessModeResponse.newBuilder()
@@ -117,10 +110,9 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
     @Override
     public void listMissingRights(
             ListMissingRightsRequest request, StreamObserver<ListMissingRightsResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> granting.missingPermissions(CallerContext.current()),
+                granting::missingPermissions,
                 lacks -> ListMissingRightsResponse.newBuilder()
                         .setHeader(headers.of(lacks.from()))
                         .addAllMissing(lacks.report().missing().stream()
@@ -132,11 +124,10 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
 
     @Override
     public void listHistory(ListHistoryRequest request, StreamObserver<ListHistoryResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> history.page(
-                        CallerContext.current(),
+                caller -> history.page(
+                        caller,
                         new ServiceKey(request.getNamespace(), request.getService()),
                         request.getInstanceId(),
                         Integer.toUnsignedLong(request.getPageSize()),

@@ -8,14 +8,12 @@ import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.AdminOperations.MemberReport;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
-import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.common.NodeStatusMapper;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
@@ -93,31 +91,25 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
-        UnaryResponder.handle(
-                observer,
-                CallKind.READ,
-                () -> administration.status(CallerContext.current()),
-                status -> NodeStatusMapper.toSchema(status, headers));
+        UnaryResponder.read(observer, administration::status, status -> NodeStatusMapper.toSchema(status, headers));
     }
 
     @Override
     public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> observer) {
-        UnaryResponder.handle(
-                observer, CallKind.READ, () -> administration.members(CallerContext.current()), members -> {
-                    ListMembersResponse.Builder response =
-                            ListMembersResponse.newBuilder().setHeader(headers.of(administration.self()));
-                    members.forEach(member -> response.addMembers(member(member)));
-                    return response.build();
-                });
+        UnaryResponder.read(observer, administration::members, members -> {
+            ListMembersResponse.Builder response =
+                    ListMembersResponse.newBuilder().setHeader(headers.of(administration.self()));
+            members.forEach(member -> response.addMembers(member(member)));
+            return response.build();
+        });
     }
 
     @Override
     public void listClusterEvents(
             ListClusterEventsRequest request, StreamObserver<ListClusterEventsResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> administration.events(CallerContext.current()),
+                administration::events,
                 events -> ListClusterEventsResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
                         .addAllEvents(
@@ -140,12 +132,10 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
     @Override
     public void transferLeadership(
             TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> administration.transferLeadership(
-                        CallerContext.current(),
-                        Optional.of(request.getNodeId()).filter(nodeId -> !nodeId.isEmpty())),
+                caller -> administration.transferLeadership(
+                        caller, Optional.of(request.getNodeId()).filter(nodeId -> !nodeId.isEmpty())),
                 done -> TransferLeadershipResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
                         .build());
@@ -153,10 +143,9 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void addMember(AddMemberRequest request, StreamObserver<AddMemberResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> administration.addMember(CallerContext.current(), GrpcRequestMapper.member(request)),
+                caller -> administration.addMember(caller, GrpcRequestMapper.member(request)),
                 done -> AddMemberResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
                         .build());
@@ -164,10 +153,9 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void removeMember(RemoveMemberRequest request, StreamObserver<RemoveMemberResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> administration.removeMember(CallerContext.current(), request.getNodeId()),
+                caller -> administration.removeMember(caller, request.getNodeId()),
                 done -> RemoveMemberResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
                         .build());
@@ -175,10 +163,9 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void replaceMember(ReplaceMemberRequest request, StreamObserver<ReplaceMemberResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> administration.replaceMember(CallerContext.current(), request.getNodeId()),
+                caller -> administration.replaceMember(caller, request.getNodeId()),
                 done -> ReplaceMemberResponse.newBuilder()
                         .setHeader(headers.of(administration.self()))
                         .build());
@@ -186,11 +173,9 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void setOverride(SetOverrideRequest request, StreamObserver<SetOverrideResponse> observer) {
-        ApiCaller caller = CallerContext.current();
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> administration
+                caller -> administration
                         .setOverride(
                                 caller,
                                 request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
@@ -213,11 +198,10 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void clearOverride(ClearOverrideRequest request, StreamObserver<ClearOverrideResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> administration.clearOverride(
-                        CallerContext.current(),
+                caller -> administration.clearOverride(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         GrpcRequestMapper.scope(request)),
                 position -> ClearOverrideResponse.newBuilder()
@@ -227,11 +211,10 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void listOverrides(ListOverridesRequest request, StreamObserver<ListOverridesResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> overrides.page(
-                        CallerContext.current(),
+                caller -> overrides.page(
+                        caller,
                         request.getNamespace(),
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken(),
@@ -247,11 +230,10 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
 
     @Override
     public void releaseHold(ReleaseHoldRequest request, StreamObserver<ReleaseHoldResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> administration.releaseHold(
-                        CallerContext.current(),
+                caller -> administration.releaseHold(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         new ServiceKey(request.getNamespace(), request.getService())),
                 position -> ReleaseHoldResponse.newBuilder()

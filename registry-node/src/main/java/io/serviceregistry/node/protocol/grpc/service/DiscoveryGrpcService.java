@@ -142,11 +142,10 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
 
     @Override
     public void getInstance(GetInstanceRequest request, StreamObserver<GetInstanceResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> discovery.instance(
-                        CallerContext.current(),
+                caller -> discovery.instance(
+                        caller,
                         GrpcRequestMapper.key("key", request.hasKey(), request.getKey()),
                         GrpcRequestMapper.read(request.getRead())),
                 answer -> GetInstanceResponse.newBuilder()
@@ -157,11 +156,10 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
 
     @Override
     public void listServices(ListServicesRequest request, StreamObserver<ListServicesResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> discovery.services(
-                        CallerContext.current(),
+                caller -> discovery.services(
+                        caller,
                         request.getNamespace(),
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken(),
@@ -171,11 +169,10 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
 
     @Override
     public void listNamespaces(ListNamespacesRequest request, StreamObserver<ListNamespacesResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> namespaces.page(
-                        CallerContext.current(),
+                caller -> namespaces.page(
+                        caller,
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken(),
                         GrpcRequestMapper.read(request.getRead())),
@@ -190,11 +187,10 @@ public final class DiscoveryGrpcService implements BindableService, DiscoverySer
 
     @Override
     public void listChanges(ListChangesRequest request, StreamObserver<ListChangesResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.read(
                 observer,
-                CallKind.READ,
-                () -> pastChanges.page(
-                        CallerContext.current(),
+                caller -> pastChanges.page(
+                        caller,
                         GrpcRequestMapper.changes(request),
                         Integer.toUnsignedLong(request.getPageSize()),
                         request.getPageToken()),

@@ -13,7 +13,7 @@ import io.serviceregistry.node.watch.WatchSink;
 import io.serviceregistry.node.watch.WatchSubscription;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.v1.WatchRequest;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Sends the events of one watch to a gRPC client. For a slow client, one response is held in gRPC's buffers and the remaining events stay
@@ -24,8 +24,7 @@ final class GrpcWatchStream implements WatchSink {
     private final ServerCallStreamObserver<EncodedWatchResponse> caller;
     private final WatchResponseMapper mapper;
     private final WatchParameters query;
-    private @Nullable WatchSubscription subscription;
-    private boolean cancelled;
+    private final CompletableFuture<WatchSubscription> subscription = new CompletableFuture<>();
 
     private GrpcWatchStream(
             ServerCallStreamObserver<EncodedWatchResponse> caller, WatchResponseMapper mapper, WatchParameters query) {
@@ -47,9 +46,10 @@ final class GrpcWatchStream implements WatchSink {
             var unused = watches.watch(CallerContext.forStreamStart(), stream.query, stream)
                     .whenComplete((started, failure) -> {
                         if (started != null) {
-                            stream.onStarted(started);
+                            stream.subscription.complete(started);
+                            started.wake();
                         } else if (failure != null) {
-                            stream.reject(failure);
+                            caller.onError(UnaryResponder.error(failure, CallKind.READ));
                         }
                     });
         } catch (RuntimeException e) {
@@ -57,41 +57,14 @@ final class GrpcWatchStream implements WatchSink {
         }
     }
 
-    private void onStarted(WatchSubscription started) {
-        boolean wasCancelled;
-        synchronized (this) {
-            subscription = started;
-            wasCancelled = cancelled;
-        }
-        if (wasCancelled) {
-            started.cancel();
-        } else {
-            started.wake();
-        }
-    }
-
-    private void reject(Throwable failure) {
-        caller.onError(UnaryResponder.error(failure, CallKind.READ));
-    }
-
+    /** Cancels the watch, now or as soon as it has started. */
     private void cancel() {
-        WatchSubscription started;
-        synchronized (this) {
-            cancelled = true;
-            started = subscription;
-        }
-        if (started != null) {
-            started.cancel();
-        }
+        var unused = subscription.thenAccept(WatchSubscription::cancel);
     }
 
     private void wake() {
-        WatchSubscription started;
-        synchronized (this) {
-            started = subscription;
-        }
-        if (started != null) {
-            started.wake();
+        if (subscription.isDone()) {
+            subscription.join().wake();
         }
     }
 

@@ -4,9 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
-import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
-import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
@@ -38,11 +36,10 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
 
     @Override
     public void register(RegisterRequest request, StreamObserver<RegisterResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> registrations.register(
-                        CallerContext.current(),
+                caller -> registrations.register(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         GrpcRequestMapper.instance(request),
                         GrpcRequestMapper.condition(request),
@@ -57,10 +54,9 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
     @Override
     public void renew(RenewRequest request, StreamObserver<RenewResponse> observer) {
         long[] leaseIds = GrpcRequestMapper.leaseIds(request.getLeaseIdsList());
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> registrations.renew(CallerContext.current(), leaseIds),
+                caller -> registrations.renew(caller, leaseIds),
                 renewed -> RenewResponse.newBuilder()
                         .setHeader(headers.of(renewed.position()))
                         .addAllRenewals(RenewalMapper.all(leaseIds, renewed))
@@ -75,11 +71,10 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
 
     @Override
     public void update(UpdateRequest request, StreamObserver<UpdateResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> registrations.update(
-                        CallerContext.current(),
+                caller -> registrations.update(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         GrpcRequestMapper.update(request)),
                 updated -> UpdateResponse.newBuilder()
@@ -90,11 +85,10 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
 
     @Override
     public void reportCheck(ReportCheckRequest request, StreamObserver<ReportCheckResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> registrations.reportCheck(
-                        CallerContext.current(),
+                caller -> registrations.reportCheck(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         GrpcRequestMapper.report(request)),
                 updated -> ReportCheckResponse.newBuilder()
@@ -105,11 +99,10 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
 
     @Override
     public void deregister(DeregisterRequest request, StreamObserver<DeregisterResponse> observer) {
-        UnaryResponder.handle(
+        UnaryResponder.write(
                 observer,
-                CallKind.WRITE,
-                () -> registrations.deregister(
-                        CallerContext.current(),
+                caller -> registrations.deregister(
+                        caller,
                         request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
                         GrpcRequestMapper.key("key", request.hasKey(), request.getKey()),
                         request.getLeaseId()),

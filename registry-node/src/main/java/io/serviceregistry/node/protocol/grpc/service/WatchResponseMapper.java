@@ -23,23 +23,13 @@ import io.serviceregistry.proto.v1.WatchedService;
 import java.util.Map;
 
 /** Converts watch output to the messages of the public API. Instance encodings are cached, and shared by all watches and lookups. */
-final class WatchResponseMapper {
+record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache encoded, WatchOperations watches) {
     private static final Map<WatchEvent.Kind, WatchEventKind> KINDS =
             ProtoEnumMapper.toSchema(WatchEvent.Kind.class, WatchEventKind.class, "WATCH_EVENT_KIND_");
     private static final Map<WatchMessage.Resync.Reason, ResyncReason> RESYNCS =
             ProtoEnumMapper.toSchema(WatchMessage.Resync.Reason.class, ResyncReason.class, "RESYNC_REASON_");
     private static final Map<ChangeReason, io.serviceregistry.proto.v1.ChangeReason> REASONS = ProtoEnumMapper.toSchema(
             ChangeReason.class, io.serviceregistry.proto.v1.ChangeReason.class, "CHANGE_REASON_");
-
-    private final ResponseHeaderMapper headers;
-    private final ProtobufInstanceCache encoded;
-    private final WatchOperations watches;
-
-    WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache encoded, WatchOperations watches) {
-        this.headers = headers;
-        this.encoded = encoded;
-        this.watches = watches;
-    }
 
     EncodedWatchResponse response(WatchMessage content, WatchParameters query) {
         EncodedWatchResponse.Builder response = EncodedWatchResponse.newBuilder();
