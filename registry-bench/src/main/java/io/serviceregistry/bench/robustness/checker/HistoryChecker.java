@@ -58,6 +58,10 @@ public final class HistoryChecker {
     static Result of(StoredHistory history, List<ExportedLog> logs, List<ExportedEntry> archive) throws IOException {
         HistoryChecker check = new HistoryChecker();
         check.count(history);
+        if (history.truncated()) {
+            check.undecided.add("the history is truncated or damaged: only its first "
+                    + history.operations().size() + " operations were checked");
+        }
         check.checkLinearizability(history.operations());
         if (logs.isEmpty()) {
             check.undecided.add("no logs: log positions, leases and watches were not checked");

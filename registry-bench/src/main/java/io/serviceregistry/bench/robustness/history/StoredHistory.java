@@ -21,7 +21,7 @@ import java.util.TreeMap;
  *
  * @param operations the operations, ordered by call time
  * @param watches the records of each watch by watch id, in chronological order
- * @param truncated whether the file ends in the middle of a record
+ * @param truncated whether reading stopped at an incomplete or damaged record, so that all later records are missing
  */
 public record StoredHistory(
         HistoryHeader header,
@@ -44,25 +44,22 @@ public record StoredHistory(
             SortedMap<Integer, List<WatchPiece>> watches = new TreeMap<>();
             List<TokenUse> tokenUses = new ArrayList<>();
             boolean truncated = false;
-            while (true) {
-                HistoryRecord record;
-                try {
-                    record = HistoryRecord.parseDelimitedFrom(in);
-                } catch (InvalidProtocolBufferException e) {
-                    truncated = true;
-                    break;
+            try {
+                for (HistoryRecord record; (record = HistoryRecord.parseDelimitedFrom(in)) != null; ) {
+                    if (record.hasOperation()) {
+                        operations.add(HistoryOp.of(record.getOperation()));
+                    } else if (record.hasTokenUse()) {
+                        tokenUses.add(record.getTokenUse());
+                    } else if (record.hasWatch()) {
+                        watches.computeIfAbsent(record.getWatch().getWatch(), watch -> new ArrayList<>())
+                                .add(record.getWatch());
+                    } else {
+                        throw new InvalidProtocolBufferException(
+                                "a record without content"); // zeroed bytes parse as such
+                    }
                 }
-                if (record == null) {
-                    break;
-                }
-                if (record.hasOperation()) {
-                    operations.add(HistoryOp.of(record.getOperation()));
-                } else if (record.hasTokenUse()) {
-                    tokenUses.add(record.getTokenUse());
-                } else if (record.hasWatch()) {
-                    watches.computeIfAbsent(record.getWatch().getWatch(), watch -> new ArrayList<>())
-                            .add(record.getWatch());
-                }
+            } catch (InvalidProtocolBufferException e) {
+                truncated = true;
             }
             return of(first.getHeader(), operations, watches, tokenUses, truncated);
         }

@@ -161,4 +161,23 @@ class HistoryCheckerTest {
         Files.write(file, Arrays.copyOf(bytes, bytes.length - 3));
         assertThat(StoredHistory.read(file).truncated()).isTrue();
     }
+
+    @Test
+    void aDamagedHistoryIsNotClean() throws IOException {
+        SimulatedRun run = SimulatedRun.of(1, OPERATIONS);
+        Path file = directory.resolve("clients" + CheckHistoryCommand.HISTORY_SUFFIX);
+        try (HistoryWriter writer = new HistoryWriter(file, "a test")) {
+            run.operations().forEach(op -> writer.add(op.record().toBuilder()));
+        }
+        byte[] intact = Files.readAllBytes(file);
+        byte[] garbled = intact.clone();
+        Arrays.fill(garbled, intact.length / 2, intact.length / 2 + 4_096, (byte) 0xff);
+        assertThat(CheckHistoryCommand.check(file).undecided()).noneMatch(reason -> reason.contains("damaged"));
+
+        for (byte[] damaged : List.of(
+                garbled, Arrays.copyOf(intact, intact.length - 3), Arrays.copyOf(intact, intact.length + 512))) {
+            Files.write(file, damaged);
+            assertThat(CheckHistoryCommand.check(file).undecided()).anyMatch(reason -> reason.contains("damaged"));
+        }
+    }
 }
