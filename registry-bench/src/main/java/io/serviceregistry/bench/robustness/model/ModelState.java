@@ -192,4 +192,9 @@ final class ModelState {
         level = header.hasFeatureLevel() ? header.getFeatureLevel() : FIRST_LEVEL;
         settings = header.getSettings();
     }
+
+    /** Returns an instance that must exist. */
+    InstanceRecord instance(InstanceName name) {
+        return find(name).orElseThrow(() -> new IllegalStateException("a lease without its instance " + name));
+    }
 }

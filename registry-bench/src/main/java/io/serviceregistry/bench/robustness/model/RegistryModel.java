@@ -81,17 +81,17 @@ public final class RegistryModel {
         if (stopped.isPresent()) {
             return stopped.get();
         }
-        ModelStep step = new ModelStep(state, preservation, reads, grants);
+        ModelChangeSet changes = new ModelChangeSet(state, reads);
         LoggedCommand applied =
                 state.level < CONDITIONAL_REGISTRATION_LEVEL ? DeduplicationModel.unconditional(command) : command;
-        Outcome outcome = step.perform(applied);
+        Outcome outcome = new ModelStep(state, changes, preservation, reads, grants).perform(applied);
         advanceDedupWindow();
-        state.revision += step.changedAnything() ? 1 : 0;
+        state.revision += changes.changedAnything() ? 1 : 0;
         ResponseInfo reported = new ResponseInfo(position, state.revision, state.nowMillis);
         if (command.hasRequest()) {
             requests.remember(applied, reported, outcome);
         }
-        return new CommandEffect(command, position, reported, outcome, true, step.changes());
+        return new CommandEffect(command, position, reported, outcome, true, changes.toList());
     }
 
     private Optional<CommandEffect> precheck(LoggedCommand command, LoggedPosition position) {
@@ -183,11 +183,6 @@ public final class RegistryModel {
     /** Returns the length of the grace period that leases get after a leader change. */
     public long graceMillis() {
         return state.settings.getGraceMillis();
-    }
-
-    /** Returns the cluster's feature level. */
-    public int level() {
-        return state.level;
     }
 
     /** Returns true if a service is in self-preservation. */

@@ -1,0 +1,197 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.proto.log.v1.ExpireLeases;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.InstanceSpec;
+import io.serviceregistry.proto.log.v1.LeaseRecord;
+import io.serviceregistry.proto.log.v1.LeaseRef;
+import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.log.v1.RemoveCritical;
+import io.serviceregistry.proto.log.v1.RenewLeases;
+import io.serviceregistry.proto.log.v1.Renewed;
+import io.serviceregistry.proto.v1.ChangeReason;
+import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Models the renewal and expiry of leases, the removal of expired or critical instances, and when self-preservation
+ * starts and ends.
+ */
+record LeaseModel(
+        ModelState state, ModelChangeSet changes, SelfPreservationModel preservation, HealthCheckModel checks) {
+    Outcome renew(RenewLeases command) {
+        if (command.getRightsBefore() != 0 && state.access.getRevision() >= command.getRightsBefore()) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_PERMISSION_CHANGED);
+        }
+        Renewed.Builder renewed = Renewed.newBuilder();
+        long leaseId = 0;
+        for (long delta : command.getLeaseIdDeltasList()) {
+            leaseId += delta;
+            LeaseRecord lease = state.leases.get(leaseId);
+            if (lease != null) {
+                renew(lease);
+                recover(lease, renewed);
+            } else if (state.replaced.containsKey(leaseId)) {
+                renewed.addReplaced(leaseId);
+            } else {
+                renewed.addUnknown(leaseId);
+            }
+        }
+        renewed.getRecoveredList().stream()
+                .flatMap(recovered -> Stream.ofNullable(state.leases.get(recovered)))
+                .map(lease -> InstanceName.of(lease.getKey()).service())
+                .distinct()
+                .forEach(this::releaseIfRecovered);
+        return Outcome.newBuilder().setRenewed(renewed).build();
+    }
+
+    private void renew(LeaseRecord lease) {
+        LeaseRecord.Builder next = lease.toBuilder().setRenewals(lease.getRenewals() + 1);
+        if (lease.getTtlMillis() != 0) {
+            next.setDeadlineMillis(state.nowMillis + lease.getTtlMillis());
+        }
+        state.leases.put(lease.getLeaseId(), next.build());
+    }
+
+    private void recover(LeaseRecord lease, Renewed.Builder renewed) {
+        InstanceName name = InstanceName.of(lease.getKey());
+        InstanceRecord instance = state.instance(name);
+        if (instance.hasLapsedAtMillis()) {
+            changes.modify(instance.toBuilder().clearLapsedAtMillis(), ChangeReason.CHANGE_REASON_RECOVERED);
+            preservation.recovered(lease.getLeaseId());
+            renewed.addRecovered(lease.getLeaseId());
+        }
+    }
+
+    Outcome expire(ExpireLeases command) {
+        if (command.getProposerTerm() != state.term || state.startedTerm != state.term) {
+            return ModelOutcomes.DONE;
+        }
+        preservation.evictOld();
+        SortedSet<ServiceName> affected = new TreeSet<>();
+        SortedSet<String> zones = new TreeSet<>();
+        for (LeaseRef seen : command.getLeasesList()) {
+            findIfNotRenewed(seen).filter(this::expireIfDue).ifPresent(lease -> {
+                InstanceName name = InstanceName.of(lease.getKey());
+                affected.add(name.service());
+                zones.add(state.instance(name).getSpec().getZone());
+            });
+        }
+        if (preservation.usesZoneRule() && !affected.isEmpty()) {
+            preservation.affectedServices(zones).forEach(service -> {
+                long requiredAlive = preservation.requiredAlive(service);
+                if (requiredAlive != 0) {
+                    preserve(service, requiredAlive);
+                }
+            });
+        } else {
+            affected.stream()
+                    .filter(service -> !preservation.isActive(service) && preservation.isMassExpiry(service))
+                    .forEach(service -> preserve(service, 0));
+        }
+        for (LeaseRef seen : command.getLeasesList()) {
+            findIfNotRenewed(seen).ifPresent(this::removeIfDue);
+        }
+        return ModelOutcomes.DONE;
+    }
+
+    private void preserve(ServiceName service, long requiredAlive) {
+        touchExpired(service);
+        preservation.activate(service, requiredAlive);
+    }
+
+    private Optional<LeaseRecord> findIfNotRenewed(LeaseRef seen) {
+        return Optional.ofNullable(state.leases.get(seen.getLeaseId()))
+                .filter(lease -> lease.getRenewals() == seen.getRenewals());
+    }
+
+    private boolean expireIfDue(LeaseRecord lease) {
+        InstanceName name = InstanceName.of(lease.getKey());
+        InstanceRecord instance = state.instance(name);
+        if (instance.hasLapsedAtMillis()
+                || LeaseExpiryRule.expiresAt(lease, state.graceUntilMillis) > state.nowMillis) {
+            return false;
+        }
+        changes.modify(
+                instance.toBuilder().setLapses(instance.getLapses() + 1).setLapsedAtMillis(state.nowMillis),
+                ChangeReason.CHANGE_REASON_LAPSED);
+        preservation.onExpired(lease, instance.getSpec().getZone());
+        return true;
+    }
+
+    private void removeIfDue(LeaseRecord lease) {
+        InstanceName name = InstanceName.of(lease.getKey());
+        InstanceRecord instance = state.instance(name);
+        InstanceSpec spec = instance.getSpec();
+        if (instance.hasLapsedAtMillis()
+                && spec.hasRemoveAfterMillis()
+                && instance.getLapsedAtMillis() + spec.getRemoveAfterMillis() <= state.nowMillis) {
+            removeUnlessPreserved(lease);
+        }
+    }
+
+    Outcome removeCritical(RemoveCritical command) {
+        if (command.getProposerTerm() == state.term && state.startedTerm == state.term) {
+            for (long leaseId : command.getLeaseIdsList()) {
+                LeaseRecord lease = state.leases.get(leaseId);
+                if (lease != null && checks.isDue(state.instance(InstanceName.of(lease.getKey())))) {
+                    removeUnlessPreserved(lease);
+                }
+            }
+        }
+        return ModelOutcomes.DONE;
+    }
+
+    private void removeUnlessPreserved(LeaseRecord lease) {
+        InstanceName name = InstanceName.of(lease.getKey());
+        if (!preservation.isActive(name.service())) {
+            changes.touch(name, ChangeReason.CHANGE_REASON_EXPIRED);
+            preservation.removed(lease.getLeaseId());
+            changes.remove(name, lease.getLeaseId());
+        }
+    }
+
+    Outcome release(ServiceName service) {
+        if (!preservation.isActive(service)) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_SERVICE_NOT_HELD);
+        }
+        touchExpired(service);
+        preservation.release(service);
+        return ModelOutcomes.DONE;
+    }
+
+    /** Returns the instances of a service that have a recorded lease expiry and have not been removed. */
+    private List<InstanceRecord> expiredInstances(ServiceName service) {
+        return preservation.of(service).stream()
+                .flatMap(expiry -> Stream.ofNullable(state.leases.get(expiry.getLeaseId())))
+                .map(lease -> state.instance(InstanceName.of(lease.getKey())))
+                .toList();
+    }
+
+    private void touchExpired(ServiceName service) {
+        for (InstanceRecord instance : expiredInstances(service)) {
+            changes.touch(InstanceName.of(instance.getSpec().getKey()), ChangeReason.CHANGE_REASON_HELD);
+            if (instance.getModifiedRevision() != changes.revisionAfter()) {
+                changes.modify(instance.toBuilder(), ChangeReason.CHANGE_REASON_HELD);
+            }
+        }
+    }
+
+    /**
+     * Ends a service's self-preservation if enough instances are alive again, and restarts the removal delay of its
+     * expired instances.
+     */
+    void releaseIfRecovered(ServiceName service) {
+        if (preservation.hasRecovered(service)) {
+            for (InstanceRecord instance : expiredInstances(service)) {
+                changes.modify(
+                        instance.toBuilder().setLapsedAtMillis(state.nowMillis), ChangeReason.CHANGE_REASON_HELD);
+            }
+            preservation.release(service);
+        }
+    }
+}

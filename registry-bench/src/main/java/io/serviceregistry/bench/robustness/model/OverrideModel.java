@@ -1,0 +1,69 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.v1.ChangeReason;
+import io.serviceregistry.proto.v1.ErrorReason;
+import io.serviceregistry.proto.v1.Instance;
+import java.util.List;
+import java.util.Optional;
+
+/** Models the commands that set, clear and expire status overrides. */
+record OverrideModel(ModelState state, ModelChangeSet changes, ReadModel reads) {
+    private static final int MAX_WIDE = 1_000;
+
+    Outcome set(ModelOverride override) {
+        boolean isNew = !state.overrides.containsKey(override.scope());
+        boolean wide = override.scope().isWide();
+        long alike = state.overrides.keySet().stream()
+                .filter(scope -> scope.isWide() == wide)
+                .count();
+        if (isNew && wide && alike >= MAX_WIDE) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_TOO_MANY_OVERRIDES, MAX_WIDE);
+        }
+        if (isNew && !wide && alike >= state.settings.getMaxInstances()) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_REGISTRY_FULL, state.settings.getMaxInstances());
+        }
+        change(override.scope(), () -> state.overrides.put(override.scope(), override));
+        return ModelOutcomes.DONE;
+    }
+
+    Outcome clear(ModelOverrideScope scope) {
+        if (!state.overrides.containsKey(scope)) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_OVERRIDE_NOT_FOUND);
+        }
+        change(scope, () -> state.overrides.remove(scope));
+        return ModelOutcomes.DONE;
+    }
+
+    /**
+     * Applies a change to the status overrides, and marks as modified each instance whose effective override changes.
+     */
+    private void change(ModelOverrideScope scope, Runnable change) {
+        List<InstanceRecord> members = state.services.values().stream()
+                .flatMap(service -> service.values().stream())
+                .filter(instance -> scope.covers(
+                        instance.getSpec().getKey(), instance.getSpec().getZone()))
+                .toList();
+        List<Instance> viewsBefore = members.stream().map(reads::withoutLease).toList();
+        List<Optional<ModelOverride>> overridesBefore =
+                members.stream().map(reads::effectiveOverride).toList();
+        change.run();
+        for (int i = 0; i < members.size(); i++) {
+            InstanceRecord instance = members.get(i);
+            if (!reads.effectiveOverride(instance).equals(overridesBefore.get(i))) {
+                InstanceName name = InstanceName.of(instance.getSpec().getKey());
+                changes.touch(name, Optional.of(viewsBefore.get(i)), ChangeReason.CHANGE_REASON_OVERRIDDEN);
+                changes.modify(instance.toBuilder(), ChangeReason.CHANGE_REASON_OVERRIDDEN);
+            }
+        }
+    }
+
+    void removeExpired() {
+        state.overrides.values().stream()
+                .filter(override -> override.isExpiredAt(state.nowMillis))
+                .map(ModelOverride::scope)
+                .toList()
+                .forEach(this::clear);
+    }
+}

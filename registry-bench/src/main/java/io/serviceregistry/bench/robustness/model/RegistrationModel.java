@@ -1,0 +1,198 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.proto.log.v1.Check;
+import io.serviceregistry.proto.log.v1.InstanceKey;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.InstanceSpec;
+import io.serviceregistry.proto.log.v1.LeaseRecord;
+import io.serviceregistry.proto.log.v1.Origin;
+import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.log.v1.RegisterInstance;
+import io.serviceregistry.proto.log.v1.ReportCheck;
+import io.serviceregistry.proto.log.v1.UpdateInstance;
+import io.serviceregistry.proto.v1.ChangeReason;
+import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Models the commands that register, update and deregister an instance, and that report a health check result. */
+record RegistrationModel(
+        ModelState state,
+        ModelChangeSet changes,
+        SelfPreservationModel preservation,
+        LeaseModel leases,
+        HealthCheckModel checks) {
+    private static final int MAX_REPLACED = 100_000;
+
+    Outcome register(RegisterInstance command) {
+        InstanceSpec spec = command.getSpec();
+        InstanceName name = InstanceName.of(spec.getKey());
+        Optional<InstanceRecord> previous = state.find(name);
+        Optional<Outcome> rejection =
+                previous.isPresent() ? checkReplace(previous.get(), command) : checkCreate(name.service(), command);
+        if (rejection.isPresent()) {
+            return rejection.get();
+        }
+        Optional<InstanceSpec> kept = checks.merge(
+                previous.orElse(InstanceRecord.getDefaultInstance()).getSpec(), spec, false);
+        if (kept.isEmpty()) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_PROBE_REFUSED);
+        }
+        ChangeReason reason =
+                previous.isPresent() ? ChangeReason.CHANGE_REASON_REPLACED : ChangeReason.CHANGE_REASON_REGISTERED;
+        changes.touch(name, reason);
+        previous.ifPresent(instance -> replace(name, instance.getLeaseId()));
+        long leaseId = state.nextLeaseId++;
+        LeaseRecord.Builder lease = LeaseRecord.newBuilder()
+                .setLeaseId(leaseId)
+                .setKey(spec.getKey())
+                .setTtlMillis(spec.getTtlMillis());
+        if (spec.getTtlMillis() != 0) {
+            lease.setDeadlineMillis(state.nowMillis + spec.getTtlMillis());
+        }
+        state.leases.put(leaseId, lease.build());
+        state.put(InstanceRecord.newBuilder()
+                .setSpec(kept.get())
+                .setLeaseId(leaseId)
+                .setRegisteredRevision(changes.revisionAfter())
+                .setModifiedRevision(changes.revisionAfter())
+                .setRegisteredAtMillis(state.nowMillis)
+                .setModifiedAtMillis(state.nowMillis)
+                .setReason(reason.getNumber())
+                .build());
+        leases.releaseIfRecovered(name.service());
+        return Outcome.newBuilder().setRegisteredLeaseId(leaseId).build();
+    }
+
+    private static Optional<Outcome> checkReplace(InstanceRecord previous, RegisterInstance command) {
+        long present = previous.getModifiedRevision();
+        if (command.getExpectedRevision() != 0 && command.getExpectedRevision() != present) {
+            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_REVISION_MISMATCH, present));
+        }
+        if (command.getIfAbsent()) {
+            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_INSTANCE_EXISTS, previous.getLeaseId()));
+        }
+        return command.hasPreviousLeaseId() && command.getPreviousLeaseId() < previous.getLeaseId()
+                ? Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LEASE_REPLACED, previous.getLeaseId()))
+                : Optional.empty();
+    }
+
+    private Optional<Outcome> checkCreate(ServiceName service, RegisterInstance command) {
+        if (command.getExpectedRevision() != 0) {
+            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND));
+        }
+        if (command.hasPreviousLeaseId() && state.replaced.containsKey(command.getPreviousLeaseId())) {
+            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LEASE_REPLACED));
+        }
+        if (state.sizeOf(service) >= state.settings.getMaxInstancesPerService()) {
+            return Optional.of(ModelOutcomes.rejected(
+                    ErrorReason.ERROR_REASON_TOO_MANY_INSTANCES, state.settings.getMaxInstancesPerService()));
+        }
+        return state.instances() >= state.settings.getMaxInstances()
+                ? Optional.of(ModelOutcomes.rejected(
+                        ErrorReason.ERROR_REASON_REGISTRY_FULL, state.settings.getMaxInstances()))
+                : Optional.empty();
+    }
+
+    private void replace(InstanceName name, long leaseId) {
+        state.leases.remove(leaseId);
+        state.replaced.put(leaseId, name);
+        if (state.replaced.size() > MAX_REPLACED) {
+            state.replaced.remove(state.replaced.firstKey());
+        }
+        preservation.recovered(leaseId);
+    }
+
+    Outcome update(UpdateInstance command) {
+        InstanceName name = InstanceName.of(command.getKey());
+        Optional<InstanceRecord> found = state.find(name);
+        Optional<Outcome> rejection = checkLease(found, command.getLeaseId());
+        if (rejection.isPresent()) {
+            return rejection.get();
+        }
+        InstanceRecord instance = found.orElseThrow();
+        long present = instance.getModifiedRevision();
+        if (command.getExpectedRevision() != 0 && command.getExpectedRevision() != present) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_REVISION_MISMATCH, present);
+        }
+        InstanceSpec requested = updated(instance.getSpec(), command);
+        Optional<InstanceSpec> kept =
+                command.hasChecks() ? checks.merge(instance.getSpec(), requested, true) : Optional.of(requested);
+        return kept.map(spec -> setSpec(name, spec))
+                .orElse(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_PROBE_REFUSED));
+    }
+
+    Outcome report(ReportCheck command) {
+        InstanceName name = InstanceName.of(command.getKey());
+        return checkLease(state.find(name), command.getLeaseId())
+                .or(() ->
+                        checks.reported(state.instance(name).getSpec(), command).map(spec -> setSpec(name, spec)))
+                .orElse(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_CHECK_NOT_FOUND));
+    }
+
+    private Outcome setSpec(InstanceName name, InstanceSpec updated) {
+        InstanceRecord instance = state.instance(name);
+        if (updated.equals(instance.getSpec())) {
+            return Outcome.newBuilder()
+                    .setUpdatedRevision(instance.getModifiedRevision())
+                    .build();
+        }
+        changes.modify(instance.toBuilder().setSpec(updated), ChangeReason.CHANGE_REASON_UPDATED);
+        return Outcome.newBuilder().setUpdatedRevision(changes.revisionAfter()).build();
+    }
+
+    private static InstanceSpec updated(InstanceSpec spec, UpdateInstance command) {
+        InstanceSpec.Builder updated = spec.toBuilder();
+        if (command.getStatusValue() != 0) {
+            updated.setStatus(command.getStatus());
+        }
+        if (command.hasMetadata()) {
+            updated.clearMetadata().addAllMetadata(command.getMetadata().getEntriesList());
+        }
+        if (command.hasChecks()) {
+            updated.clearChecks()
+                    .addAllChecks(command.getChecks().getChecksList().stream()
+                            .sorted(Comparator.comparing(Check::getName))
+                            .toList());
+        }
+        if (command.getWeight() != 0) {
+            updated.setWeight(command.getWeight());
+        }
+        if (command.hasOrigin()) {
+            updated.setOrigin(command.getOrigin());
+        }
+        if (updated.getOrigin().equals(Origin.getDefaultInstance())) {
+            updated.clearOrigin();
+        }
+        return updated.build();
+    }
+
+    Outcome deregister(InstanceKey key, long leaseId) {
+        InstanceName name = InstanceName.of(key);
+        Optional<InstanceRecord> found = state.find(name);
+        Optional<Outcome> rejection = checkLease(found, leaseId);
+        if (rejection.isPresent()) {
+            return rejection.get();
+        }
+        changes.touch(name, ChangeReason.CHANGE_REASON_DEREGISTERED);
+        preservation.recovered(found.orElseThrow().getLeaseId());
+        changes.remove(name, found.orElseThrow().getLeaseId());
+        return ModelOutcomes.DONE;
+    }
+
+    private Optional<Outcome> checkLease(Optional<InstanceRecord> instance, long leaseId) {
+        long currentLease = instance.map(InstanceRecord::getLeaseId).orElse(0L);
+        if (leaseId == 0 || (instance.isPresent() && currentLease == leaseId)) {
+            return instance.isPresent()
+                    ? Optional.empty()
+                    : Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND));
+        }
+        if (instance.isPresent() && leaseId < currentLease) {
+            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LEASE_REPLACED, currentLease));
+        }
+        return Optional.of(ModelOutcomes.rejected(
+                state.replaced.containsKey(leaseId)
+                        ? ErrorReason.ERROR_REASON_LEASE_REPLACED
+                        : ErrorReason.ERROR_REASON_LEASE_UNKNOWN));
+    }
+}
