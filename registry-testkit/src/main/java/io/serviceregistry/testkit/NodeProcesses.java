@@ -1,7 +1,6 @@
 package io.serviceregistry.testkit;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -20,8 +19,6 @@ import java.util.function.UnaryOperator;
  * <p>Call the {@code with} methods before starting nodes. Only one thread at a time may add, start or stop nodes.
  */
 public class NodeProcesses implements AutoCloseable {
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final String clusterId;
     private final Path directory;
@@ -128,14 +125,13 @@ public class NodeProcesses implements AutoCloseable {
     public final NodeProcesses startAndAwait() {
         try {
             start();
-            long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
             for (MemberAddresses member : members) {
-                while (!isListening(member)) {
+                Polling.until(() -> {
                     ids().forEach(this::requireRunning);
-                    if (System.nanoTime() - deadlineNanos >= 0) {
-                        throw new IllegalStateException(member.id() + " is not listening: " + log(member.id()));
-                    }
-                    process(member.id()).exitsWithin(POLL_INTERVAL);
+                    return isListening(member);
+                });
+                if (!isListening(member)) {
+                    throw new IllegalStateException(member.id() + " is not listening: " + log(member.id()));
                 }
             }
             return this;
@@ -178,6 +174,11 @@ public class NodeProcesses implements AutoCloseable {
         return process(id).awaitExit(timeout);
     }
 
+    /** Returns the directory with the configuration files, logs and data directories of all nodes. */
+    public final Path directory() {
+        return directory;
+    }
+
     public final Path dataDirectory(String id) {
         return directory.resolve(id);
     }
@@ -188,11 +189,7 @@ public class NodeProcesses implements AutoCloseable {
 
     /** Returns the output of all processes of a node so far. */
     public final String log(String id) {
-        try {
-            return Files.readString(logFile(id));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Unchecked.get(() -> Files.readString(logFile(id)));
     }
 
     /** Kills all running nodes. */
@@ -205,13 +202,8 @@ public class NodeProcesses implements AutoCloseable {
     private ServerProcess run(String id, NodeJvmCommand program, String... arguments) {
         StringBuilder yaml = new StringBuilder(member(id).yaml(clusterId, members, dataDirectory(id)));
         settings.forEach(sections -> yaml.append(sections.apply(id)).append('\n'));
-        Path config = directory.resolve(id + ".yaml");
-        try {
-            Files.createDirectories(directory);
-            Files.writeString(config, yaml);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Path config = Unchecked.get(
+                () -> Files.writeString(Files.createDirectories(directory).resolve(id + ".yaml"), yaml));
         List<String> command = new ArrayList<>(program.command("--config", config.toString()));
         command.addAll(List.of(arguments));
         processes.put(id, ServerProcess.start(id, environment.command(id, command), directory, logFile(id)));
@@ -229,7 +221,8 @@ public class NodeProcesses implements AutoCloseable {
                 && (member.httpPort() == 0 || accepts(member.host(), member.httpPort()));
     }
 
-    private static boolean accepts(String host, int port) {
+    /** Returns true if a TCP port accepts connections. */
+    public static boolean accepts(String host, int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port));
             return true;

@@ -28,8 +28,10 @@ public final class ServerProcess implements AutoCloseable {
 
     private final String name;
     private final Process process;
+    private final Path output;
 
-    private ServerProcess(String name, Process process) {
+    private ServerProcess(String name, Process process, Path output) {
+        this.output = output;
         this.name = name;
         this.process = process;
     }
@@ -49,7 +51,7 @@ public final class ServerProcess implements AutoCloseable {
                     .start();
             RUNNING.add(process);
             var unused = process.onExit().thenAccept(RUNNING::remove);
-            return new ServerProcess(name, process);
+            return new ServerProcess(name, process, output);
         } catch (IOException e) {
             throw new UncheckedIOException(name + " cannot be started: " + e.getMessage(), e);
         }
@@ -61,21 +63,23 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Returns the resident set size. Linux only. */
     public long residentBytes() {
-        try {
-            for (String line : Files.readAllLines(Path.of("/proc/" + pid() + "/status"))) {
-                if (line.startsWith("VmRSS:")) {
-                    return Long.parseLong(line.replaceAll("\\D", "")) << 10;
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        throw new IllegalStateException("no VmRSS of process " + pid());
+        return Unchecked.get(() -> Files.readAllLines(Path.of("/proc/" + pid() + "/status"))).stream()
+                .filter(line -> line.startsWith("VmRSS:"))
+                .map(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no VmRSS of process " + pid()));
     }
 
     /** Returns true until the process has exited, even if it is paused. */
     public boolean isAlive() {
         return process.isAlive();
+    }
+
+    /** Throws {@link IllegalStateException} if the process has exited. */
+    public void requireAlive() {
+        exitCode().ifPresent(code -> {
+            throw new IllegalStateException(name + " exited with code " + code + ": see " + output);
+        });
     }
 
     /** Returns the exit code, or empty if the process is alive. */
@@ -142,13 +146,8 @@ public final class ServerProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    boolean exitsWithin(Duration timeout) {
-        try {
-            return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while waiting for " + name + " to exit", e);
-        }
+    private boolean exitsWithin(Duration timeout) {
+        return Unchecked.get(() -> process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS));
     }
 
     /** Kills the process if it is alive. */

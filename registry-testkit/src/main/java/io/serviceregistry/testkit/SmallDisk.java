@@ -2,7 +2,6 @@ package io.serviceregistry.testkit;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,11 +24,7 @@ public final class SmallDisk implements AutoCloseable {
      * @throws IllegalStateException if mounting is not permitted
      */
     public static SmallDisk mount(Path mountPoint, int megabytes) {
-        try {
-            Files.createDirectories(mountPoint);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.createDirectories(mountPoint));
         SystemCommand.run(
                 List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "none", mountPoint.toString()));
         SmallDisk disk = new SmallDisk(mountPoint);
@@ -52,11 +47,7 @@ public final class SmallDisk implements AutoCloseable {
 
     /** Frees the space that {@link #fill} used. */
     public void empty() {
-        try {
-            Files.deleteIfExists(filler());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.deleteIfExists(filler()));
     }
 
     private Path filler() {

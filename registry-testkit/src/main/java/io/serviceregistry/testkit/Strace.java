@@ -16,7 +16,6 @@ import java.util.Optional;
 public final class Strace implements AutoCloseable {
     private static final Duration ATTACH_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DETACH_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final Path directory;
     private final Path messages;
@@ -55,34 +54,23 @@ public final class Strace implements AutoCloseable {
     }
 
     private static Strace start(long pid, boolean record, String... options) {
-        try {
-            Strace trace = new Strace(pid, record, options);
-            trace.awaitAttached();
-            return trace;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        Strace trace = Unchecked.get(() -> new Strace(pid, record, options));
+        Polling.until(ATTACH_TIMEOUT, () -> trace.messages().contains("attached") || !trace.strace.isAlive());
+        String output = trace.messages();
+        if (!output.contains("attached")) {
+            trace.close();
+            throw new IllegalStateException("strace failed to attach: " + output);
         }
+        return trace;
     }
 
-    private void awaitAttached() throws IOException {
-        long deadlineNanos = System.nanoTime() + ATTACH_TIMEOUT.toNanos();
-        while (!Files.readString(messages).contains("attached")) {
-            if (!strace.isAlive() || System.nanoTime() - deadlineNanos >= 0) {
-                String output = Files.readString(messages);
-                close();
-                throw new IllegalStateException("strace failed to attach: " + output);
-            }
-            strace.exitsWithin(POLL_INTERVAL);
-        }
+    private String messages() {
+        return Unchecked.get(() -> Files.readString(messages));
     }
 
     /** Returns the calls recorded so far. Each line starts with the thread id. */
     public List<String> calls() {
-        try {
-            return Files.readAllLines(calls);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Unchecked.get(() -> Files.readAllLines(calls));
     }
 
     /** Detaches from the process. */
@@ -90,12 +78,6 @@ public final class Strace implements AutoCloseable {
     public void close() {
         // strace hangs if the process died during a delayed call. If strace is killed, the kernel detaches it.
         strace.stop(DETACH_TIMEOUT);
-        try {
-            for (Path file : List.of(messages, calls, directory)) {
-                Files.deleteIfExists(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        List.of(messages, calls, directory).forEach(file -> Unchecked.run(() -> Files.deleteIfExists(file)));
     }
 }

@@ -16,6 +16,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -2,8 +2,7 @@ package io.serviceregistry.bench.cluster;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.serviceregistry.testkit.Unchecked;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,11 +113,7 @@ public final class ClusterCertificates {
 
     /** Replaces a file atomically. Only the owner can read it, because it is created as a temporary file. */
     private void write(Path file, String text) {
-        try {
-            Path staged = Files.createTempFile(Files.createDirectories(directory), "staged", "");
-            Files.move(Files.writeString(staged, text), file, StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Path staged = Unchecked.get(() -> Files.createTempFile(Files.createDirectories(directory), "staged", ""));
+        Unchecked.run(() -> Files.move(Files.writeString(staged, text), file, StandardCopyOption.ATOMIC_MOVE));
     }
 }

@@ -1,64 +1,56 @@
 package io.serviceregistry.bench.cluster;
 
-import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ClientCalls;
 import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
-/** Retries a gRPC call to a starting node until it returns the expected response. */
-final class NodePoller {
-    static final Duration TIMEOUT = Duration.ofMinutes(2);
-    static final long POLL_NANOS = 50_000_000;
+/** Retries a gRPC call to a starting server until it returns the expected response. */
+public final class NodePoller {
+    static final Duration INTERVAL = Duration.ofMillis(50);
+
+    /** The deadline of one poll: short, but above the response time on a busy machine. */
+    public static final Duration DEADLINE = Duration.ofSeconds(1);
 
     private NodePoller() {}
 
     static StatusResponse untilReady(String address, ClientCredentials credentials) {
-        return until(
-                address,
-                credentials,
-                AdminServiceGrpc.getStatusMethod(),
-                StatusRequest.getDefaultInstance(),
-                StatusResponse::getReady);
+        AtomicReference<StatusResponse> status = new AtomicReference<>(StatusResponse.getDefaultInstance());
+        untilSuccess(address, credentials, INTERVAL, channel -> {
+            status.set(AdminServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(DEADLINE)
+                    .status(StatusRequest.getDefaultInstance()));
+            if (!status.get().getReady()) {
+                throw io.grpc.Status.UNAVAILABLE
+                        .withDescription(status.toString())
+                        .asRuntimeException();
+            }
+        });
+        return status.get();
     }
 
-    /** Repeats a call until its response satisfies the condition, and returns that response. Fails after two minutes. */
-    static <Q, R> R until(
-            String address,
-            ClientCredentials credentials,
-            MethodDescriptor<Q, R> method,
-            Q request,
-            Predicate<R> condition) {
+    /**
+     * Repeats a call on a new channel while it throws {@link StatusRuntimeException}, for up to {@link
+     * Polling#TIMEOUT}.
+     */
+    public static void untilSuccess(
+            String address, ClientCredentials credentials, Duration interval, Consumer<io.grpc.Channel> call) {
         ManagedChannel channel = GrpcChannels.builderFor(address, credentials).build();
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        Object last = "";
         try {
-            while (System.nanoTime() - deadline < 0) {
-                try {
-                    channel.resetConnectBackoff();
-                    R response = ClientCalls.blockingUnaryCall(
-                            channel, method, CallOptions.DEFAULT.withDeadlineAfter(1, TimeUnit.SECONDS), request);
-                    if (condition.test(response)) {
-                        return response;
-                    }
-                    last = response;
-                } catch (StatusRuntimeException e) {
-                    last = e;
-                }
-                LockSupport.parkNanos(POLL_NANOS);
-            }
+            Polling.retry(
+                    "get a response from " + address, Polling.TIMEOUT, interval, StatusRuntimeException.class, () -> {
+                        channel.resetConnectBackoff();
+                        call.accept(channel);
+                    });
         } finally {
             channel.shutdownNow();
         }
-        throw new IllegalStateException("not ready within " + TIMEOUT + ": " + address + ": " + last);
     }
 }

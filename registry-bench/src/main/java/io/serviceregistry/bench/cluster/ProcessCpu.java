@@ -1,7 +1,6 @@
 package io.serviceregistry.bench.cluster;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -19,11 +18,7 @@ public final class ProcessCpu {
 
     /** Returns the user and system CPU time that a process has used so far, in microseconds. */
     public static long micros(long pid) {
-        try {
-            return micros(Files.readString(Path.of("/proc/" + pid + "/stat")));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Unchecked.get(() -> micros(Files.readString(Path.of("/proc/" + pid + "/stat"))));
     }
 
     /**

@@ -9,8 +9,7 @@ import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import io.serviceregistry.testkit.NodeProcesses;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.serviceregistry.testkit.Unchecked;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +23,7 @@ public final class RegistryCluster extends NodeProcesses {
     private static final String ID = "bench";
 
     private final String clusterId;
-    private final Path directory;
+    private final Path javaHome;
     private final GeneratedToken load = new GeneratedToken("load");
     private ClientCredentials operator = ClientCredentials.NONE;
     private @Nullable ClusterCertificates certificates;
@@ -52,13 +51,13 @@ public final class RegistryCluster extends NodeProcesses {
             String clusterId, int nodes, Path directory, NodeJvmCommand java, String settings, NodeEnvironment site) {
         super(clusterId, nodes, directory, java, site);
         this.clusterId = clusterId;
-        this.directory = directory;
+        this.javaHome = java.javaHome();
         withSettings(id -> settings);
     }
 
     /** Configures all nodes to require TLS. */
     public RegistryCluster withTls(Duration connectionAge) {
-        ClusterCertificates files = new ClusterCertificates(directory.resolve("tls"));
+        ClusterCertificates files = new ClusterCertificates(directory().resolve("tls"));
         ids().forEach(id -> files.add(clusterId, id, member(id).host()));
         withSettings(id -> files.settings(id, connectionAge));
         operator = new ClientCredentials(Optional.of(files.clientTrustFile()), operator.token());
@@ -69,13 +68,9 @@ public final class RegistryCluster extends NodeProcesses {
     /** Enables access control. Call {@link #authorizeLoad} after starting the nodes. */
     public RegistryCluster withAccessControl() {
         GeneratedToken token = new GeneratedToken("bench");
-        try {
-            Path file = Files.createDirectories(directory).resolve("operators").toAbsolutePath();
-            Files.writeString(file, "bench " + token.hash() + '\n');
-            withSettings(id -> "auth:\n  mode: closed\n  operators: \"%s\"\n".formatted(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Path file = Unchecked.get(() -> Files.writeString(
+                Files.createDirectories(directory()).resolve("operators"), "bench " + token.hash() + '\n'));
+        withSettings(id -> "auth:\n  mode: closed\n  operators: \"%s\"\n".formatted(file.toAbsolutePath()));
         operator = operator.withToken(token.text());
         return this;
     }
@@ -98,6 +93,23 @@ public final class RegistryCluster extends NodeProcesses {
             throw new IllegalStateException(id + " does not serve HTTP");
         }
         return port;
+    }
+
+    /** Starts all nodes, waits until they are ready, and authorizes the load generator. */
+    public void startAndAwaitReady() {
+        start();
+        ids().forEach(this::status);
+        authorizeLoad();
+    }
+
+    /** Returns a runner of diagnostic commands for the current process of a node. */
+    public Jcmd jcmd(String id) {
+        return new Jcmd(javaHome, process(id).pid());
+    }
+
+    /** Returns the CPU time that the current process of a node has used so far. */
+    public long cpuMicros(String id) {
+        return ProcessCpu.micros(process(id).pid());
     }
 
     /** Waits until a node is ready and returns its status. */
@@ -134,8 +146,11 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Permits a token to register and discover. Waits until the cluster's feature level supports grants. */
     public void authorize(GeneratedToken token) {
-        NodePoller.until(
-                addresses().get(0), operator, AccessServiceGrpc.getSetGrantMethod(), token.grant("*"), granted -> true);
+        NodePoller.untilSuccess(addresses().get(0), operator, NodePoller.INTERVAL, channel -> {
+            var unused = AccessServiceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(NodePoller.DEADLINE)
+                    .setGrant(token.grant("*"));
+        });
     }
 
     /** Returns the request that adds a configured node as a cluster member. */

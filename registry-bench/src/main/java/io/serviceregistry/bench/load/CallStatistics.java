@@ -46,14 +46,14 @@ final class CallStatistics {
 
     /** Returns the result, with rates computed from the start of the measurement until {@code endNanos}. Call only once. */
     LoadResult result(long endNanos) {
-        Map<String, Long> recordFailure = new TreeMap<>();
-        errors.forEach((reason, count) -> recordFailure.put(reason, count.sum()));
+        Map<String, Long> failures = new TreeMap<>();
+        errors.forEach((reason, count) -> failures.put(reason, count.sum()));
         return new LoadResult(
                 (endNanos - fromNanos) / 1e9,
                 calls.sum(),
                 items.sum(),
                 acknowledged.sum(),
                 latency.getIntervalHistogram(),
-                recordFailure);
+                failures);
     }
 }

@@ -8,8 +8,8 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ public record ClientCredentials(Optional<Path> roots, String token) {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     /** Reads a token from a file. Accepts the byte order marks and UTF-16 that Windows editors and shells write. */
-    static String readToken(Path file) throws IOException {
+    public static String readToken(Path file) throws IOException {
         // Tokens are ASCII, so removing the byte order mark and the zero bytes decodes UTF-16.
         String token = Files.readString(file, StandardCharsets.ISO_8859_1)
                 .replaceAll("^(\\xEF\\xBB\\xBF|\\xFF\\xFE|\\xFE\\xFF)|\\x00", "")
@@ -64,15 +64,11 @@ public record ClientCredentials(Optional<Path> roots, String token) {
     }
 
     ChannelCredentials transport() {
-        try {
-            return roots.isEmpty()
-                    ? InsecureChannelCredentials.create()
-                    : TlsChannelCredentials.newBuilder()
-                            .trustManager(roots.get().toFile())
-                            .build();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Unchecked.get(() -> roots.isEmpty()
+                ? InsecureChannelCredentials.create()
+                : TlsChannelCredentials.newBuilder()
+                        .trustManager(roots.get().toFile())
+                        .build());
     }
 
     @Override

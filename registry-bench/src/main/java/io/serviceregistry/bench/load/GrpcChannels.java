@@ -4,9 +4,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.serviceregistry.testkit.Unchecked;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +23,7 @@ public final class GrpcChannels implements AutoCloseable {
      * Event loops for these channels only, as many as in gRPC's default group. All channels of the process would share the default group,
      * so the calls of one load would delay those of another.
      */
-    private final EventLoopGroup eventLoops =
-            new MultiThreadIoEventLoopGroup(BackgroundThreads.named("load"), NioIoHandler.newFactory());
+    private final EventLoopGroup eventLoops = BackgroundThreads.eventLoops(0);
 
     /** Creates plaintext channels to {@code host:port} addresses. Each connects on first use. */
     public GrpcChannels(List<String> addresses, int perNode) {
@@ -70,13 +68,7 @@ public final class GrpcChannels implements AutoCloseable {
     @Override
     public void close() {
         channels.forEach(ManagedChannel::shutdownNow);
-        try {
-            for (ManagedChannel channel : channels) {
-                channel.awaitTermination(5, TimeUnit.SECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        channels.forEach(channel -> Unchecked.run(() -> channel.awaitTermination(5, TimeUnit.SECONDS)));
         var unused = eventLoops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }

@@ -21,17 +21,19 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.ssl.SslContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP/1.1 connection of one simulated client to a loopback port, with one request in flight at a time. Reconnects if the server has
+ * The HTTP/1.1 connection of one simulated client to a server, with one request in flight at a time. Reconnects if the server has
  * closed it. Confined to its event loop, and closed with it. The JDK's HTTP client is unsuitable because it would pool the connections of
  * all clients.
  */
@@ -40,7 +42,11 @@ public final class HttpClientConnection {
     private static final int MAX_BODY_BYTES = 256 << 20;
     private static final int TIMEOUT_SECONDS = 90; // longer than a long poll
 
-    public record Request(String method, String path, String body) {}
+    public record Request(String method, String path, String body, Map<String, String> headers) {
+        public Request(String method, String path, String body) {
+            this(method, path, body, Map.of());
+        }
+    }
 
     /** A 2xx response. The body is stored as received, possibly compressed. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -58,14 +64,23 @@ public final class HttpClientConnection {
     }
 
     private final EventLoop loop;
+    private final String host;
     private final int port;
+    private final @Nullable SslContext tls;
     private final String acceptEncoding;
     private @Nullable Socket socket;
 
-    /** Creates a connection that is opened by its first request, and accepts compressed responses if {@code gzip} is true. */
+    /** Creates a plaintext loopback connection that accepts compressed responses if {@code gzip} is true. */
     public HttpClientConnection(EventLoop loop, int port, boolean gzip) {
+        this(loop, "127.0.0.1", port, null, gzip);
+    }
+
+    /** Creates a connection that is opened by its first request, with TLS unless {@code tls} is null. */
+    public HttpClientConnection(EventLoop loop, String host, int port, @Nullable SslContext tls, boolean gzip) {
         this.loop = loop;
+        this.host = host;
         this.port = port;
+        this.tls = tls;
         this.acceptEncoding = gzip ? "gzip" : "identity";
     }
 
@@ -88,11 +103,12 @@ public final class HttpClientConnection {
                 request.path(),
                 Unpooled.copiedBuffer(request.body(), UTF_8));
         encoded.headers()
-                .set("host", "127.0.0.1:" + port)
+                .set("host", host + ':' + port)
                 .set("accept", "application/json")
                 .set("accept-encoding", acceptEncoding)
                 .set("content-type", "application/json")
                 .setInt("content-length", encoded.content().readableBytes());
+        request.headers().forEach(encoded.headers()::set);
         return encoded;
     }
 
@@ -104,11 +120,14 @@ public final class HttpClientConnection {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        if (tls != null) {
+                            channel.pipeline().addLast(tls.newHandler(channel.alloc(), host, port));
+                        }
                         channel.pipeline()
                                 .addLast(new HttpClientCodec(), new HttpObjectAggregator(MAX_BODY_BYTES), Socket.this);
                     }
                 })
-                .connect("127.0.0.1", port);
+                .connect(host, port);
 
         boolean isReusable() {
             return connected.channel().isActive() && !pending.isCompletedExceptionally();

@@ -2,7 +2,6 @@ package io.serviceregistry.bench.load;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -10,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,13 +21,8 @@ public final class PipelinedStream<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private @Nullable ActiveCall active; // guarded by this
 
-    /** Callback for the result of one request. */
-    public interface Callback<R> {
-        void onResponse(R response);
-
-        /** Called if the stream broke before the response arrived. */
-        void onFailure(String reason);
-    }
+    /** A request that awaits its response. */
+    private record Pending<R>(LoadCaller.Completion completion, BiConsumer<R, LoadCaller.Completion> onResponse) {}
 
     /** Creates a stream that is opened by its first request. */
     public PipelinedStream(Channel channel, MethodDescriptor<Q, R> method) {
@@ -35,13 +30,19 @@ public final class PipelinedStream<Q, R> {
         this.method = method;
     }
 
-    public void send(Q message, Callback<R> callback) {
+    /** Returns a caller that sends the same request in each call. {@code onResponse} must complete the call. */
+    public LoadCaller caller(Q request, BiConsumer<R, LoadCaller.Completion> onResponse) {
+        return completion -> send(request, new Pending<>(completion, onResponse));
+    }
+
+    private void send(Q message, Pending<R> callback) {
         synchronized (this) {
             ActiveCall stream = active;
             if (stream == null) {
                 stream = new ActiveCall();
                 active = stream;
-                stream.outbound = ClientCalls.asyncBidiStreamingCall(call(), stream);
+                stream.outbound =
+                        ClientCalls.asyncBidiStreamingCall(channel.newCall(method, CallOptions.DEFAULT), stream);
             }
             StreamObserver<Q> outbound = stream.outbound;
             if (outbound != null && !stream.broken) {
@@ -50,16 +51,12 @@ public final class PipelinedStream<Q, R> {
                 return;
             }
         }
-        callback.onFailure("STREAM_BROKEN");
-    }
-
-    private ClientCall<Q, R> call() {
-        return channel.newCall(method, CallOptions.DEFAULT);
+        callback.completion().onFailure("STREAM_BROKEN");
     }
 
     /** One underlying gRPC call of the stream. Its fields are guarded by the enclosing object. */
     private final class ActiveCall implements StreamObserver<R> {
-        final Queue<Callback<R>> pending = new ArrayDeque<>();
+        final Queue<Pending<R>> pending = new ArrayDeque<>();
 
         @Nullable
         StreamObserver<Q> outbound;
@@ -68,11 +65,11 @@ public final class PipelinedStream<Q, R> {
 
         @Override
         public void onNext(R response) {
-            Callback<R> callback;
+            Pending<R> callback;
             synchronized (PipelinedStream.this) {
                 callback = pending.remove();
             }
-            callback.onResponse(response);
+            callback.onResponse().accept(response, callback.completion());
         }
 
         @Override
@@ -86,16 +83,16 @@ public final class PipelinedStream<Q, R> {
         }
 
         private void failPending(String reason) {
-            List<Callback<R>> onFailure;
+            List<Pending<R>> failed;
             synchronized (PipelinedStream.this) {
                 broken = true;
                 if (active == this) {
                     active = null;
                 }
-                onFailure = new ArrayList<>(pending);
+                failed = new ArrayList<>(pending);
                 pending.clear();
             }
-            onFailure.forEach(callback -> callback.onFailure(reason));
+            failed.forEach(callback -> callback.completion().onFailure(reason));
         }
     }
 }

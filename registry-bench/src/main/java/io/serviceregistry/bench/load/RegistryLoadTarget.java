@@ -61,14 +61,44 @@ public final class RegistryLoadTarget implements LoadTarget {
 
     @Override
     public LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases) {
-        return new RegisterCaller(channels.forIndex(index), names, leases);
+        Channel channel = channels.forIndex(index);
+        String client = UUID.randomUUID().toString();
+        AtomicLong lastSequence = new AtomicLong();
+        return completion -> {
+            long sequence = lastSequence.incrementAndGet();
+            RegisterRequest request = RegisterRequest.newBuilder()
+                    .setRequestId(RequestId.newBuilder()
+                            .setClientId(client)
+                            .setSequence(sequence)
+                            .setLowestUnanswered(sequence)
+                            .setIssuedAtMillis(registryTimeMillis.get()))
+                    .setInstance(SampleInstance.of(names.next()).setLease(lease))
+                    .build();
+            UnaryCalls.call(channel, RegistrationServiceGrpc.getRegisterMethod(), request, completion, response -> {
+                observe(response.getHeader());
+                leases.accept(response.getLeaseId());
+                completion.onSuccess(1);
+            });
+        };
     }
 
     @Override
     public RenewalStream renewalStream(int index) {
         PipelinedStream<KeepAliveRequest, KeepAliveResponse> stream =
                 new PipelinedStream<>(channels.forIndex(index), RegistrationServiceGrpc.getKeepAliveMethod());
-        return leaseIds -> new RenewCaller(stream, leaseIds);
+        return leaseIds -> {
+            KeepAliveRequest.Builder request = KeepAliveRequest.newBuilder();
+            Arrays.stream(leaseIds).forEach(request::addLeaseIds);
+            return stream.caller(request.build(), (response, completion) -> {
+                if (response.getErrorValue() != 0) {
+                    completion.onFailure(response.getError().name().replace("ERROR_REASON_", ""));
+                } else if (response.getExceptionsCount() > 0) {
+                    completion.onFailure(response.getExceptions(0).getStatus().name());
+                } else {
+                    completion.onSuccess(leaseIds.length);
+                }
+            });
+        };
     }
 
     @Override
@@ -93,14 +123,8 @@ public final class RegistryLoadTarget implements LoadTarget {
                 channel,
                 DiscoveryServiceGrpc.getDiscoverMethod(),
                 requests[order.nextInt(services)],
-                response -> {
-                    if (response.getInstancesCount() == InstanceNames.PER_SERVICE) {
-                        completion.onSuccess(1);
-                    } else {
-                        completion.onFailure("INSTANCES_MISSING");
-                    }
-                },
-                completion::onFailure);
+                completion,
+                response -> completion.onLookup(response.getInstancesCount()));
     }
 
     @Override
@@ -111,75 +135,5 @@ public final class RegistryLoadTarget implements LoadTarget {
     private void observe(ResponseHeader header) {
         revision.accumulateAndGet(header.getRevision(), Math::max);
         registryTimeMillis.accumulateAndGet(header.getRegistryTimeMillis(), Math::max);
-    }
-
-    private final class RegisterCaller implements LoadCaller {
-        private final Channel channel;
-        private final InstanceNames names;
-        private final LongConsumer leases;
-        private final String client = UUID.randomUUID().toString();
-        private long sequence;
-
-        RegisterCaller(Channel channel, InstanceNames names, LongConsumer leases) {
-            this.channel = channel;
-            this.names = names;
-            this.leases = leases;
-        }
-
-        @Override
-        public void call(Completion completion) {
-            sequence++;
-            RegisterRequest request = RegisterRequest.newBuilder()
-                    .setRequestId(RequestId.newBuilder()
-                            .setClientId(client)
-                            .setSequence(sequence)
-                            .setLowestUnanswered(sequence)
-                            .setIssuedAtMillis(registryTimeMillis.get()))
-                    .setInstance(SampleInstance.of(names.next()).setLease(lease))
-                    .build();
-            UnaryCalls.call(
-                    channel,
-                    RegistrationServiceGrpc.getRegisterMethod(),
-                    request,
-                    response -> {
-                        observe(response.getHeader());
-                        leases.accept(response.getLeaseId());
-                        completion.onSuccess(1);
-                    },
-                    completion::onFailure);
-        }
-    }
-
-    private record RenewCaller(PipelinedStream<KeepAliveRequest, KeepAliveResponse> stream, KeepAliveRequest request)
-            implements LoadCaller {
-        RenewCaller(PipelinedStream<KeepAliveRequest, KeepAliveResponse> stream, long[] leaseIds) {
-            this(
-                    stream,
-                    KeepAliveRequest.newBuilder()
-                            .addAllLeaseIds(Arrays.stream(leaseIds).boxed().toList())
-                            .build());
-        }
-
-        @Override
-        public void call(Completion completion) {
-            stream.send(request, new PipelinedStream.Callback<>() {
-                @Override
-                public void onResponse(KeepAliveResponse response) {
-                    if (response.getErrorValue() != 0) {
-                        completion.onFailure(response.getError().name().replace("ERROR_REASON_", ""));
-                    } else if (response.getExceptionsCount() > 0) {
-                        completion.onFailure(
-                                response.getExceptions(0).getStatus().name());
-                    } else {
-                        completion.onSuccess(request.getLeaseIdsCount());
-                    }
-                }
-
-                @Override
-                public void onFailure(String reason) {
-                    completion.onFailure(reason);
-                }
-            });
-        }
     }
 }

@@ -12,13 +12,16 @@ public final class SampleInstance {
     public static InstanceSpec.Builder of(InstanceNames.Name name) {
         return InstanceSpec.newBuilder()
                 .setKey(InstanceKey.newBuilder().setService(name.service()).setInstanceId(name.id()))
-                .addEndpoints(Endpoint.newBuilder()
-                        .setName("http")
-                        .setUri("http://10." + (name.number() >> 16 & 255) + '.' + (name.number() >> 8 & 255) + '.'
-                                + (name.number() & 255) + ":8080"))
+                .addEndpoints(
+                        Endpoint.newBuilder().setName("http").setUri("http://" + address(name.number()) + ":8080"))
                 .putMetadata("version", "1.27.3")
                 .putMetadata("commit", "0f3c9a1e")
                 .setZone("eu-west-1a")
                 .setWeight(100);
+    }
+
+    /** Returns a made-up IP address for the instance with the given number. Nothing connects to it. */
+    public static String address(long number) {
+        return "10." + (number >> 16 & 255) + '.' + (number >> 8 & 255) + '.' + (number & 255);
     }
 }

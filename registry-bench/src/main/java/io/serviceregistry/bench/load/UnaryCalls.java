@@ -2,52 +2,79 @@ package io.serviceregistry.bench.load;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes asynchronous unary gRPC calls with a fixed deadline. */
+/** Makes asynchronous unary gRPC calls. */
 public final class UnaryCalls {
-    /** Call deadline, far above the latency of a healthy system. */
-    private static final long DEADLINE_SECONDS = 30;
+    /** The default deadline, far above the latency of a healthy system. */
+    private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     private UnaryCalls() {}
 
-    /** Starts a call. Exactly one of the two callbacks is invoked, with the response or with the failure reason. */
+    /**
+     * Starts a call of a load. Passes its response to {@code onResponse}, or reports its failure to {@code completion}.
+     */
     public static <Q, R> void call(
             Channel channel,
             MethodDescriptor<Q, R> method,
             Q request,
-            Consumer<R> onResponse,
-            Consumer<String> onFailure) {
-        ClientCalls.asyncUnaryCall(
-                channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS)),
+            LoadCaller.Completion completion,
+            Consumer<R> onResponse) {
+        call(
+                newCall(channel, method),
                 request,
-                new StreamObserver<>() {
-                    private @Nullable R value;
+                onResponse,
+                failure -> completion.onFailure(FailureReasons.reason(failure)));
+    }
 
-                    @Override
-                    public void onNext(R response) {
-                        value = response;
-                    }
+    /** Starts a call with the default deadline. */
+    public static <Q, R> CompletableFuture<R> start(Channel channel, MethodDescriptor<Q, R> method, Q request) {
+        return start(newCall(channel, method), request);
+    }
 
-                    @Override
-                    public void onError(Throwable failure) {
-                        onFailure.accept(FailureReasons.reason(failure));
-                    }
+    /** Starts a call. On failure, the future completes with a {@link StatusRuntimeException}. */
+    public static <Q, R> CompletableFuture<R> start(ClientCall<Q, R> call, Q request) {
+        CompletableFuture<R> response = new CompletableFuture<>();
+        call(call, request, response::complete, response::completeExceptionally);
+        return response;
+    }
 
-                    @Override
-                    public void onCompleted() {
-                        R response = value;
-                        if (response == null) {
-                            onFailure.accept("NO_ANSWER");
-                        } else {
-                            onResponse.accept(response);
-                        }
-                    }
-                });
+    private static <Q, R> ClientCall<Q, R> newCall(Channel channel, MethodDescriptor<Q, R> method) {
+        return channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(DEADLINE));
+    }
+
+    private static <Q, R> void call(
+            ClientCall<Q, R> call, Q request, Consumer<R> onResponse, Consumer<Throwable> onFailure) {
+        ClientCalls.asyncUnaryCall(call, request, new StreamObserver<>() {
+            private @Nullable R value;
+
+            @Override
+            public void onNext(R response) {
+                value = response;
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                onFailure.accept(failure);
+            }
+
+            @Override
+            public void onCompleted() {
+                if (value == null) {
+                    onError(io.grpc.Status.INTERNAL
+                            .withDescription("no response")
+                            .asRuntimeException());
+                } else {
+                    onResponse.accept(value);
+                }
+            }
+        });
     }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** The kinds of calls that a load consists of. */
 public enum Workload {
@@ -53,6 +54,11 @@ public enum Workload {
         };
     }
 
+    /** Registers the initial instances, and creates the callers of this workload. */
+    public List<LoadCaller> prepare(LoadTarget target, Size size, InstanceNames names) {
+        return callers(target, size, names, InstancePreloader.register(target, names, initialInstances(size)));
+    }
+
     /**
      * Creates the callers of this workload.
      *
@@ -66,11 +72,9 @@ public enum Workload {
                 streams.add(target.renewalStream(i));
             }
         }
-        List<LoadCaller> callers = new ArrayList<>();
-        for (int i = 0; i < size.callers(); i++) {
-            callers.add(caller(target, size, names, leases, streams, i));
-        }
-        return callers;
+        return IntStream.range(0, size.callers())
+                .mapToObj(i -> caller(target, size, names, leases, streams, i))
+                .toList();
     }
 
     private LoadCaller caller(

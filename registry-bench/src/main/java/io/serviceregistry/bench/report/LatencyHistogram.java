@@ -37,9 +37,9 @@ public final class LatencyHistogram {
 
     /** Adds rows for p50, p99 and the maximum to a table whose columns are name, unit and value. */
     public void addTo(ResultTable table) {
-        table.row(name + ", p50", "ms", ResultTable.formatNumber(millis(50)));
-        table.row(name + ", p99", "ms", ResultTable.formatNumber(millis(99)));
-        table.row(name + ", max", "ms", ResultTable.formatNumber(millis(100)));
+        table.row(name + ", p50", "ms", millis(50));
+        table.row(name + ", p99", "ms", millis(99));
+        table.row(name + ", max", "ms", millis(100));
     }
 
     @Override

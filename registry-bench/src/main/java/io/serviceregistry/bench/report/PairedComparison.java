@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.report;
 
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -31,6 +31,11 @@ public record PairedComparison(String name, String unit, Direction better, List<
         }
     }
 
+    /** Returns the comparison of a metric for which lower values are better. */
+    public static PairedComparison ofCost(String name, String unit, List<Double> registry, List<Double> peer) {
+        return new PairedComparison(name, unit, Direction.LESS, registry, peer);
+    }
+
     /** Returns the ratio of each pair, oriented so that a value above 1 means that the registry is better. */
     public List<Double> ratios() {
         List<Double> ratios = new ArrayList<>();
@@ -57,26 +62,19 @@ public record PairedComparison(String name, String unit, Direction better, List<
     }
 
     /** Returns a table with each system's median, the median ratio, and the lowest and highest ratio of each comparison. */
-    public static ResultTable table(List<PairedComparison> comparisons, String peerName) {
-        return table(comparisons, "registry", peerName);
-    }
-
-    /** Returns a comparison table with custom headers for both columns, such as two configurations of the registry. */
     public static ResultTable table(List<PairedComparison> comparisons, String name, String peerName) {
         ResultTable table = new ResultTable("measure", "unit", name, peerName, "ratio", "from", "to", "pairs");
         for (PairedComparison comparison : comparisons) {
-            double[] ratios = comparison.ratios().stream()
-                    .mapToDouble(Double::doubleValue)
-                    .toArray();
+            List<Double> ratios = comparison.ratios();
             table.row(
                     comparison.name(),
                     comparison.unit(),
-                    ResultTable.formatNumber(median(comparison.registry())),
-                    ResultTable.formatNumber(median(comparison.peer())),
-                    ResultTable.formatNumber(comparison.medianRatio()),
-                    ResultTable.formatNumber(Arrays.stream(ratios).min().orElseThrow()),
-                    ResultTable.formatNumber(Arrays.stream(ratios).max().orElseThrow()),
-                    Integer.toString(ratios.length));
+                    median(comparison.registry()),
+                    median(comparison.peer()),
+                    median(ratios),
+                    Collections.min(ratios),
+                    Collections.max(ratios),
+                    ratios.size());
         }
         return table;
     }

@@ -3,6 +3,9 @@ package io.serviceregistry.bench.report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A plain-text table with a header row. The first column is left-aligned and the others are right-aligned. */
 public final class ResultTable {
@@ -14,13 +17,27 @@ public final class ResultTable {
         rows.add(List.of(headers));
     }
 
-    /** Appends a row, which must have one cell per header. */
-    public void row(String... cells) {
+    /** Returns a table whose rows are the name of a measurement, its unit and its value. */
+    public static ResultTable ofMeasurements() {
+        return new ResultTable("measure", "unit", "figure");
+    }
+
+    /** Appends a row, which must have one cell per header. A {@code Double} is {@linkplain #formatNumber formatted}. */
+    public void row(Object... cells) {
         if (cells.length != rows.get(0).size()) {
             throw new IllegalArgumentException(
                     "cells: " + cells.length + " (expected: " + rows.get(0).size() + ')');
         }
-        rows.add(List.of(cells));
+        rows.add(Stream.of(cells)
+                .map(cell -> cell instanceof Double number ? formatNumber(number) : cell.toString())
+                .toList());
+    }
+
+    /** Returns one line for each reason of failed calls, with its count. */
+    public static String formatFailures(Map<String, Long> failures) {
+        return failures.entrySet().stream()
+                .map(each -> "  " + each.getValue() + " x " + each.getKey() + '\n')
+                .collect(Collectors.joining());
     }
 
     /** Formats a number with two decimals below 10, one below 100, and otherwise none, with thousands separators. NaN becomes "-". */

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.report;
 
+import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,18 +26,14 @@ public record RunEnvironment(
 
     /** Returns the current environment of this machine. */
     public static RunEnvironment ofMachine(Path checkout, Path data) {
-        try {
-            return new RunEnvironment(
-                    Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
-                    firstLine(List.of("git", "-C", checkout.toString(), "describe", "--always", "--dirty")),
-                    Runtime.getRuntime().availableProcessors(),
-                    ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
-                    System.getProperty("os.name") + ' ' + System.getProperty("os.version"),
-                    System.getProperty("java.vm.name") + ' ' + Runtime.version(),
-                    Files.getFileStore(data).type());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new RunEnvironment(
+                Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
+                firstLine(List.of("git", "-C", checkout.toString(), "describe", "--always", "--dirty")),
+                Runtime.getRuntime().availableProcessors(),
+                ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
+                System.getProperty("os.name") + ' ' + System.getProperty("os.version"),
+                System.getProperty("java.vm.name") + ' ' + Runtime.version(),
+                Unchecked.get(() -> Files.getFileStore(data)).type());
     }
 
     /** Runs a command and returns the first line of its output, or an empty string if it cannot be started. */

@@ -51,7 +51,8 @@ class LoadClusterTest {
             List<LoadCaller> callers = Workload.REGISTER.callers(target, size(16, 1), names, new long[0]);
 
             LoadResult open = hundredCalls(callers);
-            LoadResult closed = ClosedLoopDriver.run(callers, SHORT); // The number of calls depends on the machine.
+            LoadResult closed = LoadDriver.run(
+                    callers, LoadDriver.CLOSED_LOOP, SHORT); // The number of calls depends on the machine.
 
             long acknowledged = open.acknowledged() + closed.acknowledged();
             assertThat(closed.calls()).isLessThanOrEqualTo(closed.acknowledged());
@@ -128,7 +129,7 @@ class LoadClusterTest {
     }
 
     private static LoadResult hundredCalls(List<LoadCaller> callers) {
-        LoadResult result = OpenLoopDriver.run(callers, 400, SHORT);
+        LoadResult result = LoadDriver.run(callers, 400, SHORT);
         assertThat(result.calls()).isPositive().isBetween(80 - result.failures(), 80L);
         return result;
     }

@@ -20,7 +20,7 @@ class PairedComparisonTest {
 
     @Test
     void invertsTheRatioIfLowerIsBetter() {
-        PairedComparison times = new PairedComparison("t", "ms", Direction.LESS, List.of(2., 4.), List.of(8., 4.));
+        PairedComparison times = PairedComparison.ofCost("t", "ms", List.of(2., 4.), List.of(8., 4.));
 
         assertThat(times.ratios()).containsExactly(4., 1.);
         assertThat(times.medianRatio()).isEqualTo(2.5);
@@ -45,7 +45,7 @@ class PairedComparisonTest {
         PairedComparison rates = new PairedComparison(
                 "reads", "1/s", Direction.MORE, List.of(40_000., 10_000., 90_000.), List.of(10_000., 5_000., 30_000.));
 
-        assertThat(PairedComparison.table(List.of(rates), "etcd").toString()).isEqualTo("""
+        assertThat(PairedComparison.table(List.of(rates), "registry", "etcd").toString()).isEqualTo("""
                 measure  unit  registry    etcd  ratio  from    to  pairs
                 reads     1/s    40,000  10,000   3.00  2.00  4.00      3
                 """);

@@ -7,7 +7,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.report.PairedComparison;
-import io.serviceregistry.bench.report.PairedComparison.Direction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,10 +38,9 @@ final class ColdStartBenchmarks {
             peer.add(start(testbed, pair.peer(), name));
         }
         List<PairedComparison> rows = new ArrayList<>();
-        rows.add(new PairedComparison(
+        rows.add(PairedComparison.ofCost(
                 "three empty nodes ready",
                 "s",
-                Direction.LESS,
                 registry.stream().map(Start::readySeconds).toList(),
                 peer.stream().map(Start::readySeconds).toList()));
         rows.addAll(LoadSeries.compare(
@@ -73,10 +71,9 @@ final class ColdStartBenchmarks {
             registry.add(startAndObserve(pair.registry()));
             peer.add(startAndObserve(pair.peer()));
         }
-        PairedComparison cpu = new PairedComparison(
+        PairedComparison cpu = PairedComparison.ofCost(
                 "idle, CPU of a node",
                 "%",
-                Direction.LESS,
                 registry.stream().map(CompletableFuture::join).toList(),
                 peer.stream().map(CompletableFuture::join).toList());
         return List.of(cpu, FootprintBenchmark.residentMemory(", empty", pairs));

@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.benchmark.compare;
 
-import io.serviceregistry.bench.cluster.RunDirectory;
+import io.serviceregistry.bench.benchmark.BenchmarkCommand;
+import io.serviceregistry.bench.cluster.DirectoryTree;
 import io.serviceregistry.bench.report.JsonResults;
 import io.serviceregistry.bench.report.PairedComparison;
 import io.serviceregistry.bench.report.RunEnvironment;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,20 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code registry-bench compare}: benchmarks the registry against etcd and Consul. */
 @Command(
         name = "compare",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Compares three registry nodes with three etcd members and three Consul servers on this machine, in turn, and "
                     + "shows ratios. The nodes are started by their launcher, with the shipped configuration.",
@@ -34,10 +28,10 @@ import picocli.CommandLine.Spec;
                     + "hour; nothing else should run meanwhile.",
             "Without --quick, further rows compare with a bare gRPC echo server, a new leader and ZooKeeper."
         })
-public final class CompareCommand implements Callable<Integer> {
+public final class CompareCommand extends BenchmarkCommand {
     private static final Path PACKAGED_LAUNCHER = Path.of("/opt/service-registry/bin/registry-node");
 
-    @Option(names = "--measure", split = ",", description = "Benchmarks to run: ${COMPLETION-CANDIDATES} (all).")
+    @Option(names = "--measure", split = ",", description = "Benchmarks to run.")
     private List<ComparisonBenchmark> measures = List.of(ComparisonBenchmark.values());
 
     @Option(names = "--quick", description = "About 13 minutes: fewer and shorter rounds.")
@@ -70,8 +64,8 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--restarts", description = "Follower restarts per system (5; quick: 3).")
     private @Nullable Integer restarts;
 
-    @Option(names = "--seed", defaultValue = "1", description = "Random seed (${DEFAULT-VALUE}).")
-    private long seed;
+    @Option(names = "--seed", description = "Random seed.")
+    private long seed = 1;
 
     @Option(names = "--heap", description = "Maximum heap of each registry node (the launcher's default).")
     private @Nullable String heap;
@@ -85,7 +79,7 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--consul", description = "Consul executable (consul on the PATH).")
     private Path consul = ConsulApiCluster.onPath();
 
-    @Option(names = "--etcd", description = "etcd executable (${DEFAULT-VALUE}).")
+    @Option(names = "--etcd", description = "etcd executable.")
     private Path etcd = EtcdCluster.DEBIAN_PROGRAM;
 
     @Option(
@@ -100,53 +94,45 @@ public final class CompareCommand implements Callable<Integer> {
     @Option(names = "--keep", description = "Keep the data and logs after the run.")
     private boolean keep;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() {
         ComparePlan plan = plan();
-        Path checkout = RunDirectory.checkout();
-        Path nodeLauncher = launcher(checkout);
+        Path nodeLauncher = launcher();
         Testbed.Programs programs =
                 new Testbed.Programs(checkout, command(nodeLauncher), etcd.toAbsolutePath(), consul.toAbsolutePath());
         boolean needsEtcd = measures.stream().anyMatch(measure -> measure != ComparisonBenchmark.CONSUL);
-        if (needsEtcd && !Files.isExecutable(etcd)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "There is no etcd at " + etcd + ": install Debian's package etcd-server, or name it with --etcd");
-        }
+        require(
+                !needsEtcd || Files.isExecutable(etcd),
+                "There is no etcd at " + etcd + ": install Debian's package etcd-server, or name it with --etcd");
         List<ComparisonBenchmark> selected = new ArrayList<>(measures);
         List<String> warnings = new ArrayList<>();
         if (!Files.isExecutable(consul) && selected.removeIf(ComparisonBenchmark.CONSUL::equals)) {
             String message = "Consul is not installed at " + consul
                     + ": install conda-forge's package consul, and put it on the PATH or name it with --consul";
-            if (spec.commandLine().getParseResult().hasMatchedOption("--measure")) {
-                throw new ParameterException(spec.commandLine(), message);
-            }
+            require(!spec.commandLine().getParseResult().hasMatchedOption("--measure"), message);
             warnings.add("SKIPPED: " + message);
         }
         if (!LaunchedRegistryCluster.prepareClassArchive(nodeLauncher)) {
             warnings.add("WARNING: " + nodeLauncher + " has no class archive, so the nodes start slowly");
         }
-        RunDirectory run = RunDirectory.create(directory == null ? RunDirectory.inTarget(checkout) : directory);
+
         Map<String, Object> results =
-                describe(programs, plan, run.path(), selected.contains(ComparisonBenchmark.CONSUL));
-        warnings.forEach(this::print);
+                describe(programs, plan, runDirectory(), selected.contains(ComparisonBenchmark.CONSUL));
+        warnings.forEach(this::println);
 
         Map<String, Function<Testbed, List<PairedComparison>>> steps = new LinkedHashMap<>();
         if (needsEtcd && plan.firstWarmUpSeconds() > 0) {
             steps.put("generator-warm-up", ThroughputBenchmarks::warmUpGenerator);
         }
         selected.forEach(measure -> steps.put(measure.name().toLowerCase(Locale.ROOT), measure::run));
-        Path file = json == null ? run.path().resolve("compare.json") : json;
+        Path file = json == null ? runDirectory().resolve("compare.json") : json;
         List<PairedComparison> comparisons = new ArrayList<>();
         int exitCode = 0;
         for (var step : steps.entrySet()) {
-            print(step.getKey());
+            println(step.getKey());
             long startNanos = System.nanoTime();
-            Path data = run.path().resolve(step.getKey());
-            try (Testbed testbed = new Testbed(data, programs, plan, this::print)) {
+            Path data = runDirectory().resolve(step.getKey());
+            try (Testbed testbed = new Testbed(data, programs, plan, this::println)) {
                 comparisons.addAll(step.getValue().apply(testbed));
             } catch (RuntimeException e) {
                 // Each benchmark has its own clusters, so the results of the others are still valid.
@@ -156,9 +142,9 @@ public final class CompareCommand implements Callable<Integer> {
                 continue;
             }
             if (!keep) {
-                run.delete(data);
+                DirectoryTree.delete(data);
             }
-            print("%s took %.0f s%n".formatted(step.getKey(), (System.nanoTime() - startNanos) / 1e9));
+            println("%s took %.0f s%n".formatted(step.getKey(), (System.nanoTime() - startNanos) / 1e9));
             results.put(
                     "comparisons",
                     comparisons.stream()
@@ -166,27 +152,29 @@ public final class CompareCommand implements Callable<Integer> {
                             .toList());
             JsonResults.write(file, results);
         }
-        print("The peer is etcd unless a row names another. A ratio above 1 favours the registry.");
-        print(PairedComparison.table(comparisons, "peer").toString());
-        warnings.forEach(this::print);
+        println("The peer is etcd unless a row names another. A ratio above 1 favours the registry.");
+        println(PairedComparison.table(comparisons, "registry", "peer"));
+        warnings.forEach(this::println);
         if (!comparisons.isEmpty()) {
-            print("Written to " + file);
+            println("Written to " + file);
         }
         return exitCode;
     }
 
-    private Path launcher(Path checkout) {
-        Path program = launcher;
-        if (program == null) {
-            boolean built = Files.isDirectory(checkout.resolve("registry-node/target/dist/lib"));
-            program = built ? checkout.resolve("registry-node/bin/registry-node") : PACKAGED_LAUNCHER;
-        }
-        if (!Files.isExecutable(program)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "There is no launcher at " + program + ": build the checkout, or name one with --launcher");
-        }
+    private Path launcher() {
+        boolean built = Files.isDirectory(checkout.resolve("registry-node/target/dist/lib"));
+        Path program = launcher != null
+                ? launcher
+                : built ? checkout.resolve("registry-node/bin/registry-node") : PACKAGED_LAUNCHER;
+        require(
+                Files.isExecutable(program),
+                "There is no launcher at " + program + ": build the checkout, or name one with --launcher");
         return program.toAbsolutePath();
+    }
+
+    @Override
+    protected Path runsDirectory() {
+        return directory == null ? super.runsDirectory() : directory;
     }
 
     private List<String> command(Path program) {
@@ -201,16 +189,16 @@ public final class CompareCommand implements Callable<Integer> {
 
     /** Prints the environment, versions and parameters of the run, and returns them for the JSON file. */
     private Map<String, Object> describe(Testbed.Programs programs, ComparePlan plan, Path data, boolean withConsul) {
-        RunEnvironment environment = RunEnvironment.ofMachine(programs.checkout(), data);
+        RunEnvironment environment = environment();
         String etcdVersion = RunEnvironment.firstLine(List.of(etcd.toString(), "--version"));
         String consulVersion = withConsul ? RunEnvironment.firstLine(List.of(consul.toString(), "version")) : "";
         String command = String.join(" ", programs.launcher());
-        print(environment.text().strip());
-        print((etcdVersion + "  " + consulVersion).strip());
-        print("Nodes: " + command + (userOptions().isEmpty() ? "" : ", with JDK_JAVA_OPTIONS=" + userOptions()));
-        print(plan.toString());
+        println(environment.text().strip());
+        println((etcdVersion + "  " + consulVersion).strip());
+        println("Nodes: " + command + (userOptions().isEmpty() ? "" : ", with JDK_JAVA_OPTIONS=" + userOptions()));
+        println(plan.toString());
         if (environment.fileSystem().equals("tmpfs")) {
-            print("WARNING: " + data + " is on tmpfs, where fsync costs nothing: use --directory to choose a disk");
+            println("WARNING: " + data + " is on tmpfs, where fsync costs nothing: use --directory to choose a disk");
         }
         Map<String, Object> results = new LinkedHashMap<>();
         results.put("environment", environment);
@@ -234,11 +222,5 @@ public final class CompareCommand implements Callable<Integer> {
                 seed,
                 base.further(),
                 mixedLoad == null ? base.mixedLoadSeconds() : mixedLoad);
-    }
-
-    private void print(String line) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println(line);
-        out.flush();
     }
 }

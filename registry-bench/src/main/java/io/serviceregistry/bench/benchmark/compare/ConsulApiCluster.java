@@ -1,24 +1,21 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.ServerProcess;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** Three loopback servers that provide Consul's HTTP API: either Consul servers or registry nodes. */
 record ConsulApiCluster(String name, List<ServerProcess> processes, List<Integer> httpPorts)
         implements BenchmarkedCluster {
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
-    private static final long POLL_NANOS = 200_000_000;
 
     /** Consul's default configuration, except that it is restricted to loopback and has no DNS or WAN port. */
     private static final String CONFIG = """
@@ -48,11 +45,8 @@ record ConsulApiCluster(String name, List<ServerProcess> processes, List<Integer
         for (int i = 0; i < 3; i++) {
             String id = "c" + (i + 1);
             Path config = directory.resolve(id + ".json");
-            try {
-                Files.writeString(config, CONFIG.formatted(id, http.get(i), raft.get(i), gossip.get(i), gossip.get(0)));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            String json = CONFIG.formatted(id, http.get(i), raft.get(i), gossip.get(i), gossip.get(0));
+            Unchecked.run(() -> Files.writeString(config, json));
             List<String> command = List.of(program.toString(), "agent", "-config-file=" + config);
             processes.add(ServerProcess.start(id, command, directory, directory.resolve(id + ".log")));
         }
@@ -66,14 +60,11 @@ record ConsulApiCluster(String name, List<ServerProcess> processes, List<Integer
 
     /** Waits until every server responds to a consistent read. */
     void awaitReady() {
-        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         try (ConsulLoadTarget target = new ConsulLoadTarget(httpPorts, 0)) {
-            while (!target.isReady()) {
-                if (System.nanoTime() - deadline > 0 || !processes.stream().allMatch(ServerProcess::isAlive)) {
-                    throw new IllegalStateException(name + " did not start on the ports " + httpPorts);
-                }
-                LockSupport.parkNanos(POLL_NANOS);
-            }
+            Polling.await(name + " on the ports " + httpPorts, Polling.TIMEOUT, Duration.ofMillis(200), () -> {
+                processes.forEach(ServerProcess::requireAlive);
+                return target.isReady();
+            });
         }
     }
 

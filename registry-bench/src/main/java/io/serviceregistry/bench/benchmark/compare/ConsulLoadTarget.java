@@ -1,8 +1,6 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.serviceregistry.bench.load.BackgroundThreads;
 import io.serviceregistry.bench.load.HttpClientConnection;
 import io.serviceregistry.bench.load.HttpClientConnection.Request;
@@ -10,6 +8,7 @@ import io.serviceregistry.bench.load.HttpClientConnection.Response;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.LoadCaller;
 import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.bench.load.SampleInstance;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -30,8 +29,8 @@ final class ConsulLoadTarget implements LoadTarget {
     private static final int HOSTS = 1_000;
     private static final String INSTANCE_MARKER = "\"Service\":{";
 
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
-            Runtime.getRuntime().availableProcessors(), BackgroundThreads.named("load"), NioIoHandler.newFactory());
+    private final EventLoopGroup loops =
+            BackgroundThreads.eventLoops(Runtime.getRuntime().availableProcessors());
     private final Map<Integer, HttpClientConnection> connections = new ConcurrentHashMap<>();
     private final List<Integer> ports;
     private final long seed;
@@ -67,13 +66,11 @@ final class ConsulLoadTarget implements LoadTarget {
         return new Request(
                 "PUT",
                 "/v1/catalog/register",
-                "{\"Node\":\"host-" + host + "\",\"Address\":\"" + address(host) + "\",\"Service\":{\"ID\":\"" + id
-                        + "\",\"Service\":\"" + name.service() + "\",\"Address\":\"" + address(name.number())
+                "{\"Node\":\"host-" + host + "\",\"Address\":\"" + SampleInstance.address(host)
+                        + "\",\"Service\":{\"ID\":\"" + id
+                        + "\",\"Service\":\"" + name.service() + "\",\"Address\":\""
+                        + SampleInstance.address(name.number())
                         + "\",\"Port\":8080,\"Meta\":{\"version\":\"1.27.3\",\"commit\":\"0f3c9a1e\",\"zone\":\"eu-west-1a\"}}}");
-    }
-
-    private static String address(long number) {
-        return "10." + (number >> 16 & 255) + '.' + (number >> 8 & 255) + '.' + (number & 255);
     }
 
     @Override
@@ -88,13 +85,11 @@ final class ConsulLoadTarget implements LoadTarget {
                 .mapToObj(service -> lookup(names.service(service), freshness))
                 .toList();
         SplittableRandom order = new SplittableRandom(seed + index);
-        return completion -> send(connection, requests.get(order.nextInt(services)), completion, response -> {
-            if (countInstances(response.text()) == InstanceNames.PER_SERVICE) {
-                completion.onSuccess(1);
-            } else {
-                completion.onFailure("INSTANCES_MISSING");
-            }
-        });
+        return completion -> send(
+                connection,
+                requests.get(order.nextInt(services)),
+                completion,
+                response -> completion.onLookup(countInstances(response.text())));
     }
 
     private static Request lookup(String service, ReadMode freshness) {

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** A cluster of three etcd members with default settings, each a process on 127.0.0.1, with all data below one directory. */
@@ -87,14 +86,14 @@ final class EtcdCluster extends GrpcCluster {
     @Override
     void read(Channel channel, Duration deadline) {
         var unused = KVGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(deadline)
                 .range(EtcdLoadTarget.instancesOf("none").build());
     }
 
     @Override
     boolean isLeader(Channel channel, Duration deadline) {
         StatusResponse status = MaintenanceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(deadline)
                 .status(StatusRequest.getDefaultInstance());
         return status.getLeader() == status.getHeader().getMemberId();
     }
@@ -104,7 +103,7 @@ final class EtcdCluster extends GrpcCluster {
     void write(Channel channel, long number, Duration deadline) {
         if (writerLeaseId == 0) {
             writerLeaseId = LeaseGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                    .withDeadlineAfter(deadline)
                     .leaseGrant(LeaseGrantRequest.newBuilder()
                             .setTTL(ClusterPair.TTL.toSeconds())
                             .build())
@@ -112,7 +111,7 @@ final class EtcdCluster extends GrpcCluster {
         }
         InstanceNames.Name name = new InstanceNames.Name("outage", "i-" + number % 1000, number);
         var unused = KVGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(deadline)
                 .put(EtcdLoadTarget.put(name, writerLeaseId));
     }
 }

@@ -48,13 +48,6 @@ final class EtcdLoadTarget implements LoadTarget {
                 .setRangeEnd(ByteString.copyFromUtf8(ROOT + service + (char) ('/' + 1)));
     }
 
-    /** Returns a range request for the keys of all instances. */
-    static RangeRequest.Builder all() {
-        return RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("/registry/"))
-                .setRangeEnd(ByteString.copyFromUtf8("/registry0"));
-    }
-
     /** Returns a put request for an instance that is attached to the given lease. */
     static PutRequest put(InstanceNames.Name name, long lease) {
         return PutRequest.newBuilder()
@@ -69,20 +62,13 @@ final class EtcdLoadTarget implements LoadTarget {
         Channel channel = channels.forIndex(index);
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
-        return completion -> UnaryCalls.call(
-                channel,
-                LeaseGrpc.getLeaseGrantMethod(),
-                grant,
-                granted -> UnaryCalls.call(
-                        channel,
-                        KVGrpc.getPutMethod(),
-                        put(names.next(), granted.getID()),
-                        put -> {
-                            leases.accept(granted.getID());
-                            completion.onSuccess(1);
-                        },
-                        completion::onFailure),
-                completion::onFailure);
+        return completion -> UnaryCalls.call(channel, LeaseGrpc.getLeaseGrantMethod(), grant, completion, granted -> {
+            PutRequest put = put(names.next(), granted.getID());
+            UnaryCalls.call(channel, KVGrpc.getPutMethod(), put, completion, stored -> {
+                leases.accept(granted.getID());
+                completion.onSuccess(1);
+            });
+        });
     }
 
     @Override
@@ -94,9 +80,14 @@ final class EtcdLoadTarget implements LoadTarget {
                 throw new IllegalArgumentException(
                         "leaseIds: " + leaseIds.length + " (expected: 1, as a message names one lease)");
             }
-            return new RenewCaller(
-                    stream,
-                    LeaseKeepAliveRequest.newBuilder().setID(leaseIds[0]).build());
+            return stream.caller(
+                    LeaseKeepAliveRequest.newBuilder().setID(leaseIds[0]).build(), (response, call) -> {
+                        if (response.getTTL() > 0) {
+                            call.onSuccess(1);
+                        } else {
+                            call.onFailure("LEASE_GONE");
+                        }
+                    });
         };
     }
 
@@ -117,41 +108,12 @@ final class EtcdLoadTarget implements LoadTarget {
                 channel,
                 KVGrpc.getRangeMethod(),
                 requests[order.nextInt(services)],
-                response -> {
-                    if (response.getKvsCount() == InstanceNames.PER_SERVICE) {
-                        completion.onSuccess(1);
-                    } else {
-                        completion.onFailure("INSTANCES_MISSING");
-                    }
-                },
-                completion::onFailure);
+                completion,
+                response -> completion.onLookup(response.getKvsCount()));
     }
 
     @Override
     public void close() {
         channels.close();
-    }
-
-    private record RenewCaller(
-            PipelinedStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> stream, LeaseKeepAliveRequest request)
-            implements LoadCaller {
-        @Override
-        public void call(Completion completion) {
-            stream.send(request, new PipelinedStream.Callback<>() {
-                @Override
-                public void onResponse(LeaseKeepAliveResponse response) {
-                    if (response.getTTL() > 0) {
-                        completion.onSuccess(1);
-                    } else {
-                        completion.onFailure("LEASE_GONE");
-                    }
-                }
-
-                @Override
-                public void onFailure(String reason) {
-                    completion.onFailure(reason);
-                }
-            });
-        }
     }
 }

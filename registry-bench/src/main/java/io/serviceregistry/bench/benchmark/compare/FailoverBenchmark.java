@@ -1,8 +1,10 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.report.PairedComparison;
-import io.serviceregistry.bench.report.PairedComparison.Direction;
+import io.serviceregistry.testkit.Polling;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -15,8 +17,6 @@ import java.util.stream.IntStream;
 final class FailoverBenchmark {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final long STEADY_NANOS = NANOS_PER_SECOND;
-    private static final long TIMEOUT_NANOS = 60 * NANOS_PER_SECOND;
-    private static final long POLL_NANOS = 10_000_000;
 
     private final ClusterPair pair;
     private final ComparePlan plan;
@@ -44,13 +44,12 @@ final class FailoverBenchmark {
                                     peer.get(peer.size() - 1)));
         }
         return List.of(
-                new PairedComparison("write outage, median", "ms", Direction.LESS, registry, peer),
-                new PairedComparison(
+                PairedComparison.ofCost("write outage, median", "ms", registry, peer),
+                PairedComparison.ofCost(
                         "write outage, longest",
                         "ms",
-                        Direction.LESS,
-                        List.of(longest(registry)),
-                        List.of(longest(peer))));
+                        List.of(Collections.max(registry)),
+                        List.of(Collections.max(peer))));
     }
 
     /**
@@ -59,10 +58,9 @@ final class FailoverBenchmark {
      */
     PairedComparison newLeaderLatency() {
         Failover kill = killLeader(pair.registry());
-        return new PairedComparison(
+        return PairedComparison.ofCost(
                 "p99 in a new leader's first second (beside warm nodes)",
                 "ms",
-                Direction.LESS,
                 List.of(kill.p99MillisFrom(kill.resumedNanos())),
                 List.of(kill.p99MillisFrom(kill.killNanos() - NANOS_PER_SECOND)));
     }
@@ -97,8 +95,8 @@ final class FailoverBenchmark {
     }
 
     private Failover killLeader(GrpcCluster contender) {
-        ClusterPoller poller = new ClusterPoller(contender);
-        String leader = poller.leader();
+
+        String leader = contender.leader();
         long killedNanos;
         List<Long> acks;
         try (FailoverWriter writer = new FailoverWriter(contender, nextNumber, random.nextInt(3))) {
@@ -114,27 +112,19 @@ final class FailoverBenchmark {
         }
         nextNumber += acks.size() + 1; // Skips the number of the abandoned write, which may have been applied.
         contender.start(leader);
-        poller.awaitReady(leader);
+        contender.awaitReady(leader);
         return new Failover(acks, killedNanos);
     }
 
     /** Waits until the writes acknowledged after {@code sinceNanos} span more than one second. */
     private static void awaitSteady(FailoverWriter writer, long sinceNanos) {
-        long deadline = System.nanoTime() + TIMEOUT_NANOS;
-        while (System.nanoTime() - deadline < 0) {
+        Polling.await("writes to resume", Duration.ofMinutes(1), Polling.INTERVAL, () -> {
             List<Long> acks = writer.ackNanos();
-            for (Long at : acks) {
-                if (at - sinceNanos > 0) {
-                    long last = acks.get(acks.size() - 1);
-                    if (last - at > STEADY_NANOS) {
-                        return;
-                    }
-                    break;
-                }
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        throw new IllegalStateException("writes did not resume within " + TIMEOUT_NANOS / NANOS_PER_SECOND + " s");
+            return acks.stream()
+                    .filter(at -> at - sinceNanos > 0)
+                    .limit(1)
+                    .anyMatch(first -> acks.get(acks.size() - 1) - first > STEADY_NANOS);
+        });
     }
 
     /** Returns the longest gap between consecutive acknowledgements that ends after the kill. */
@@ -146,9 +136,5 @@ final class FailoverBenchmark {
             }
         }
         return longest;
-    }
-
-    private static double longest(List<Double> outages) {
-        return outages.stream().mapToDouble(Double::doubleValue).max().orElseThrow();
     }
 }

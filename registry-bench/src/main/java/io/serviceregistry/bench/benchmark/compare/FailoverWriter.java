@@ -3,9 +3,14 @@ package io.serviceregistry.bench.benchmark.compare;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.bench.load.LoadDriver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -21,16 +26,21 @@ final class FailoverWriter implements AutoCloseable {
     private final GrpcCluster contender;
     private final List<ManagedChannel> channels;
     private final List<Long> ackNanos = new ArrayList<>(); // guarded by itself
-    private final Thread thread;
-    private volatile boolean closed;
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(BackgroundThreads.named("outage-writer"));
+    private final LoadDriver driver;
+    private long number; // confined to the thread, as is node
+    private int node;
 
     /** Starts a writer with the given first sequence number and the index of the first node to try. */
     FailoverWriter(GrpcCluster contender, long firstNumber, int firstNode) {
         this.contender = contender;
-        this.channels =
-                contender.addresses().stream().map(ClusterPoller::channel).toList();
-        this.thread = new Thread(() -> write(firstNumber, firstNode), "outage-writer");
-        thread.start();
+        this.channels = contender.addresses().stream()
+                .map(address -> GrpcChannels.builderFor(address).build())
+                .toList();
+        this.number = firstNumber;
+        this.node = firstNode;
+        this.driver = LoadDriver.startUntilClosed(
+                List.of(call -> thread.execute(() -> call.onSuccess(attempt()))), LoadDriver.CLOSED_LOOP);
     }
 
     /** Returns the monotonic times at which writes were acknowledged, in ascending order. */
@@ -40,36 +50,31 @@ final class FailoverWriter implements AutoCloseable {
         }
     }
 
-    private void write(long firstNumber, int firstNode) {
-        long number = firstNumber;
-        int node = firstNode;
-        while (!closed) {
-            ManagedChannel channel = channels.get(node % channels.size());
-            try {
-                if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-                    channel.resetConnectBackoff();
-                }
-                contender.write(channel, number, ATTEMPT_TIMEOUT);
-                synchronized (ackNanos) {
-                    ackNanos.add(System.nanoTime());
-                }
-                number++;
-            } catch (StatusRuntimeException e) {
-                node++;
-                LockSupport.parkNanos(PAUSE_NANOS);
+    /** Makes one attempt, and returns the number of acknowledged writes. The pause is part of the measured outage. */
+    private int attempt() {
+        ManagedChannel channel = channels.get(node % channels.size());
+        try {
+            if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+                channel.resetConnectBackoff();
             }
+            contender.write(channel, number, ATTEMPT_TIMEOUT);
+            synchronized (ackNanos) {
+                ackNanos.add(System.nanoTime());
+            }
+            number++;
+            return 1;
+        } catch (StatusRuntimeException e) {
+            node++;
+            LockSupport.parkNanos(PAUSE_NANOS);
+            return 0;
         }
     }
 
     /** Stops the writer after its current attempt, without retrying it. Idempotent. */
     @Override
     public void close() {
-        closed = true;
-        try {
-            thread.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        driver.close();
+        thread.shutdown();
         channels.forEach(ManagedChannel::shutdownNow);
     }
 }

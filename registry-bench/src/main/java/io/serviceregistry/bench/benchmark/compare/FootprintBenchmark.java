@@ -3,7 +3,6 @@ package io.serviceregistry.bench.benchmark.compare;
 import io.serviceregistry.bench.cluster.Jcmd;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.report.PairedComparison;
-import io.serviceregistry.bench.report.PairedComparison.Direction;
 import io.serviceregistry.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,12 +35,10 @@ final class FootprintBenchmark {
                 sizes(Stream.of(pair.registry()), process -> new Jcmd(javaHome, process.pid()).heapBytesInUse());
         String instancesSuffix = instancesSuffix(instances);
         return List.of(
-                new PairedComparison(
-                        "resident memory" + instancesSuffix, "MiB", Direction.LESS, resident.get(0), resident.get(1)),
-                new PairedComparison(
+                PairedComparison.ofCost("resident memory" + instancesSuffix, "MiB", resident.get(0), resident.get(1)),
+                PairedComparison.ofCost(
                         "heap after a collection" + instancesSuffix + " (etcd: resident)",
                         "MiB",
-                        Direction.LESS,
                         heap,
                         resident.get(1)),
                 restarts(pair, testbed.plan(), instances));
@@ -49,10 +46,9 @@ final class FootprintBenchmark {
 
     /** Compares the current resident memory of the nodes. */
     static PairedComparison residentMemory(String condition, List<ClusterPair> pairs) {
-        return new PairedComparison(
+        return PairedComparison.ofCost(
                 "resident memory" + condition,
                 "MiB",
-                Direction.LESS,
                 sizes(pairs.stream().map(ClusterPair::registry), ServerProcess::residentBytes),
                 sizes(pairs.stream().map(ClusterPair::peer), ServerProcess::residentBytes));
     }
@@ -73,12 +69,12 @@ final class FootprintBenchmark {
             registry.add(restartSeconds(pair, pair.registry(), restart));
             peer.add(restartSeconds(pair, pair.peer(), restart));
         }
-        return new PairedComparison("restart" + instancesSuffix(instances), "s", Direction.LESS, registry, peer);
+        return PairedComparison.ofCost("restart" + instancesSuffix(instances), "s", registry, peer);
     }
 
     private static double restartSeconds(ClusterPair pair, GrpcCluster contender, int number) {
         List<String> followers = new ArrayList<>(contender.ids());
-        followers.remove(new ClusterPoller(contender).leader());
+        followers.remove(contender.leader());
         String follower = followers.get(number % followers.size());
         contender.process(follower).kill();
         double seconds = contender.startAndAwait(List.of(follower));

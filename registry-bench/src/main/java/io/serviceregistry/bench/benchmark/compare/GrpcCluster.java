@@ -1,6 +1,13 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.serviceregistry.bench.cluster.NodePoller;
+import io.serviceregistry.bench.load.ClientCredentials;
+import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -8,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A benchmarked cluster of three processes with a gRPC API (the registry or etcd), whose nodes can be killed and restarted. */
 abstract class GrpcCluster implements BenchmarkedCluster {
@@ -55,8 +63,41 @@ abstract class GrpcCluster implements BenchmarkedCluster {
     final double startAndAwait(List<String> ids) {
         long startNanos = System.nanoTime();
         ids.forEach(this::start);
-        ids.forEach(new ClusterPoller(this)::awaitReady);
+        ids.forEach(this::awaitReady);
         return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    /**
+     * Blocks until a node serves a linearizable read. Polls with a plain socket first, because failing gRPC calls would
+     * take CPU from the nodes whose startup is being timed.
+     */
+    final void awaitReady(String id) {
+        String address = addresses().get(ids().indexOf(id));
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        Polling.await(id + " to listen: see " + log(id), () -> {
+            process(id).requireAlive();
+            return NodeProcesses.accepts("127.0.0.1", port);
+        });
+        NodePoller.untilSuccess(
+                address, ClientCredentials.NONE, Polling.INTERVAL, channel -> read(channel, NodePoller.DEADLINE));
+    }
+
+    /** Returns the id of the leader, waiting until there is one. */
+    final String leader() {
+        AtomicInteger polls = new AtomicInteger(-1);
+        Polling.await("a leader of " + name(), () -> isLeader(polls.incrementAndGet() % ids().size()));
+        return ids().get(polls.get() % ids().size());
+    }
+
+    private boolean isLeader(int node) {
+        ManagedChannel channel = GrpcChannels.builderFor(addresses().get(node)).build();
+        try {
+            return isLeader(channel, NodePoller.DEADLINE);
+        } catch (StatusRuntimeException e) {
+            return false; // The node does not respond.
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     final ServerProcess process(String id) {

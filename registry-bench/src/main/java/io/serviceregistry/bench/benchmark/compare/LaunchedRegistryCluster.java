@@ -16,8 +16,7 @@ import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.SystemCommand;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -54,13 +52,11 @@ final class LaunchedRegistryCluster extends GrpcCluster {
     LaunchedRegistryCluster(Path directory, Path checkout, List<String> launcher, String settings) {
         super(directory);
         this.launcher = launcher;
-        try {
-            for (String id : IDS) {
-                String shipped = Files.readString(checkout.resolve("cluster-config/three-nodes/" + id + ".yaml"));
-                Files.writeString(config(id), ADDRESS.matcher(shipped).replaceAll(this::withFreePort) + settings);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (String id : IDS) {
+            String shipped = Unchecked.get(
+                    () -> Files.readString(checkout.resolve("cluster-config/three-nodes/" + id + ".yaml")));
+            String yaml = ADDRESS.matcher(shipped).replaceAll(this::withFreePort) + settings;
+            Unchecked.run(() -> Files.writeString(config(id), yaml));
         }
     }
 
@@ -125,14 +121,14 @@ final class LaunchedRegistryCluster extends GrpcCluster {
     @Override
     void read(Channel channel, Duration deadline) {
         var unused = DiscoveryServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(deadline)
                 .discover(DiscoverRequest.newBuilder().setService("none").build());
     }
 
     @Override
     boolean isLeader(Channel channel, Duration deadline) {
         return AdminServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                        .withDeadlineAfter(deadline)
                         .status(StatusRequest.getDefaultInstance())
                         .getHeader()
                         .getRole()
@@ -143,7 +139,7 @@ final class LaunchedRegistryCluster extends GrpcCluster {
     void write(Channel channel, long number, Duration deadline) {
         InstanceNames.Name name = new InstanceNames.Name("outage", "i-" + number % 1000, number);
         var unused = RegistrationServiceGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
+                .withDeadlineAfter(deadline)
                 .register(RegisterRequest.newBuilder()
                         .setRequestId(RequestId.newBuilder()
                                 .setClientId(writer)

@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.cluster.ProcessCpu;
-import io.serviceregistry.bench.load.ClosedLoopDriver;
 import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.report.PairedComparison;
@@ -59,7 +59,7 @@ final class LoadSeries {
         long generator = ProcessHandle.current().pid();
         long serversBefore = servers.cpuMicros();
         long generatorBefore = ProcessCpu.micros(generator);
-        LoadResult load = ClosedLoopDriver.run(callers, phases);
+        LoadResult load = LoadDriver.run(callers, LoadDriver.CLOSED_LOOP, phases);
         double items = (double) Math.max(1, load.acknowledged());
         Run run = new Run(
                 load,
@@ -94,22 +94,20 @@ final class LoadSeries {
 
     /** Returns the comparison rows for throughput, latency and CPU time. */
     static List<PairedComparison> compare(String name, List<Run> registry, List<Run> peer) {
-        record Metric(String suffix, String unit, Direction better, Function<Run, Double> value) {}
+        interface Metric {
+            PairedComparison of(String suffix, String unit, Direction better, Function<Run, Double> value);
+        }
+        Metric metric = (suffix, unit, better, value) -> new PairedComparison(
+                name + suffix,
+                unit,
+                better,
+                registry.stream().map(value).toList(),
+                peer.stream().map(value).toList());
         return List.of(
-                        new Metric("", "1/s", Direction.MORE, run -> run.load().itemsPerSecond()),
-                        new Metric(
-                                ", p50", "ms", Direction.LESS, run -> run.load().percentileMillis(50)),
-                        new Metric(
-                                ", p99", "ms", Direction.LESS, run -> run.load().percentileMillis(99)),
-                        new Metric(", CPU of the servers for each", "us", Direction.LESS, Run::serverCpuMicros),
-                        new Metric(", CPU of the generator for each", "us", Direction.LESS, Run::generatorCpuMicros))
-                .stream()
-                .map(metric -> new PairedComparison(
-                        name + metric.suffix(),
-                        metric.unit(),
-                        metric.better(),
-                        registry.stream().map(metric.value()).toList(),
-                        peer.stream().map(metric.value()).toList()))
-                .toList();
+                metric.of("", "1/s", Direction.MORE, run -> run.load().itemsPerSecond()),
+                metric.of(", p50", "ms", Direction.LESS, run -> run.load().percentileMillis(50)),
+                metric.of(", p99", "ms", Direction.LESS, run -> run.load().percentileMillis(99)),
+                metric.of(", CPU of the servers for each", "us", Direction.LESS, Run::serverCpuMicros),
+                metric.of(", CPU of the generator for each", "us", Direction.LESS, Run::generatorCpuMicros));
     }
 }

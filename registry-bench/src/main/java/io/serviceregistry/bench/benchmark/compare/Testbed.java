@@ -1,8 +1,7 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.testkit.NodeJvmCommand;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,11 +69,7 @@ final class Testbed implements AutoCloseable {
     }
 
     Path newDirectory(String name) {
-        try {
-            return Files.createDirectories(directory.resolve(++directories + "-" + name));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Unchecked.get(() -> Files.createDirectories(directory.resolve(++directories + "-" + name)));
     }
 
     private <T extends BenchmarkedCluster> T own(T servers) {

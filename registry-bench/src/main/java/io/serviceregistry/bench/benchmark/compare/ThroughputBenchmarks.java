@@ -5,7 +5,6 @@ import static io.serviceregistry.bench.benchmark.compare.WorkloadFactory.MANY_CA
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.report.PairedComparison;
-import io.serviceregistry.bench.report.PairedComparison.Direction;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,10 +102,9 @@ final class ThroughputBenchmarks {
             LoadSeries.warmUpAndMeasure(plan, List.of(linearizable, peerLinearizable, local, peerLocal));
             List<PairedComparison> rows = new ArrayList<>(linearizable.compareWith(peerLinearizable));
             rows.addAll(local.compareWith(peerLocal));
-            rows.add(new PairedComparison(
+            rows.add(PairedComparison.ofCost(
                     "CPU of a linearizable / a local discover",
                     "x",
-                    Direction.LESS,
                     linearizable.cpuDividedBy(local),
                     peerLinearizable.cpuDividedBy(peerLocal)));
             if (plan.further()) {

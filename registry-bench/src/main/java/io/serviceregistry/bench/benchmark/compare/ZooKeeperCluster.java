@@ -3,8 +3,7 @@ package io.serviceregistry.bench.benchmark.compare;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.ServerProcess;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,12 +34,9 @@ record ZooKeeperCluster(List<ServerProcess> processes, List<String> addresses) i
         List<String> addresses = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {
             Path directory = testbed.newDirectory("zookeeper-" + id);
-            try {
-                Files.writeString(directory.resolve("myid"), Integer.toString(id));
-                Files.writeString(directory.resolve("zoo.cfg"), CONFIG.formatted(ports.toArray()));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            String myId = Integer.toString(id);
+            Unchecked.run(() -> Files.writeString(directory.resolve("myid"), myId));
+            Unchecked.run(() -> Files.writeString(directory.resolve("zoo.cfg"), CONFIG.formatted(ports.toArray())));
             List<String> command = testbed.java()
                     .commandFor(PROGRAM.toString(), "org.apache.zookeeper.server.quorum.QuorumPeerMain", "./zoo.cfg");
             processes.add(ServerProcess.start("zookeeper", command, directory, directory.resolve("log")));

@@ -4,14 +4,14 @@ import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.LoadCaller;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.SampleInstance;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.serviceregistry.testkit.Unchecked;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import org.apache.zookeeper.AsyncCallback.ChildrenCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
@@ -40,17 +40,13 @@ final class ZooKeeperLoadTarget implements LoadTarget {
 
     private static ZooKeeper connect(String address) {
         CompletableFuture<Boolean> connected = new CompletableFuture<>();
-        try {
-            ZooKeeper session = new ZooKeeper(address, SESSION_MILLIS, event -> {
-                if (event.getState() == KeeperState.SyncConnected) {
-                    connected.complete(true);
-                }
-            });
-            connected.orTimeout(2, TimeUnit.MINUTES).join();
-            return session;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        ZooKeeper session = Unchecked.get(() -> new ZooKeeper(address, SESSION_MILLIS, event -> {
+            if (event.getState() == KeeperState.SyncConnected) {
+                connected.complete(true);
+            }
+        }));
+        connected.orTimeout(2, TimeUnit.MINUTES).join();
+        return session;
     }
 
     @Override
@@ -115,20 +111,17 @@ final class ZooKeeperLoadTarget implements LoadTarget {
             if (readMode != ReadMode.LOCAL) {
                 session.sync(service, (code, path, context) -> {}, null);
             }
-            session.getChildren(
-                    service,
-                    false,
-                    (code, path, context, ids) -> {
-                        if (checkOk(code, completion)) {
-                            read(
-                                    session,
-                                    ids.stream()
-                                            .map(id -> Op.getData(service + '/' + id))
-                                            .toList(),
-                                    completion);
-                        }
-                    },
-                    null);
+            ChildrenCallback onChildren = (code, path, context, ids) -> {
+                if (checkOk(code, completion)) {
+                    read(
+                            session,
+                            ids.stream()
+                                    .map(id -> Op.getData(service + '/' + id))
+                                    .toList(),
+                            completion);
+                }
+            };
+            session.getChildren(service, false, onChildren, null);
         };
     }
 
@@ -156,12 +149,6 @@ final class ZooKeeperLoadTarget implements LoadTarget {
 
     @Override
     public void close() {
-        try {
-            for (ZooKeeper session : sessions) {
-                session.close();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        sessions.forEach(session -> Unchecked.run(session::close));
     }
 }

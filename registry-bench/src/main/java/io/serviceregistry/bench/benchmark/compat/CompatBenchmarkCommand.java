@@ -2,38 +2,28 @@ package io.serviceregistry.bench.benchmark.compat;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.serviceregistry.bench.benchmark.BenchmarkCommand;
+import io.serviceregistry.bench.benchmark.PhaseOptions;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.RunDirectory;
-import io.serviceregistry.bench.load.LoadPhases;
-import io.serviceregistry.bench.report.RunEnvironment;
+import io.serviceregistry.bench.load.BackgroundThreads;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.ServerProcess;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code registry-bench doors}: measures the Eureka or Consul API under a fleet of simulated clients. */
 @Command(
         name = "doors",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Starts nodes and measures their CPU usage and latency under simulated Eureka or Consul" + " clients.",
             "eureka: instances renew and clients fetch every 30 s. After '.ci/fleets/build eureka-server', one real Eureka "
@@ -42,7 +32,7 @@ import picocli.CommandLine.Spec;
             "consul: each client watches one service of 100 instances with blocking queries.",
             "On up to four cores all servers run with the C1 compiler only, as the packages do."
         })
-public final class CompatBenchmarkCommand implements Callable<Integer> {
+public final class CompatBenchmarkCommand extends BenchmarkCommand {
     static final String SETTINGS = "eureka: {enabled: true}\nconsul: {enabled: true}\n";
     private static final String EUREKA_SERVER = ".ci/fleets/target/eureka-server/arguments";
     private static final String REGISTERED = "The instances are registered; the load starts.\n";
@@ -55,24 +45,20 @@ public final class CompatBenchmarkCommand implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "API", description = "eureka (the default) or consul.")
     private Api api = Api.EUREKA;
 
-    @Option(
-            names = "--nodes",
-            defaultValue = "3",
-            description = "Number of nodes; their CPU usage is summed (${DEFAULT-VALUE}).")
-    private int nodes;
+    @Option(names = "--nodes", description = "Number of nodes; their CPU usage is summed.")
+    private int nodes = 3;
 
-    @Option(names = "--instances", defaultValue = "10000", description = "Number of instances (${DEFAULT-VALUE}).")
-    private int instances;
+    @Option(names = "--instances", description = "Number of instances.")
+    private int instances = 10_000;
 
     @Option(
             names = "--clients",
-            defaultValue = "1000",
-            description = "Number of clients. Each has one connection, and for Eureka a second one for heartbeats"
-                    + " (${DEFAULT-VALUE}).")
-    private int clients;
+            description =
+                    "Number of clients. Each has one connection, and for Eureka a second one for heartbeats" + ".")
+    private int clients = 1_000;
 
-    @Option(names = "--changes", defaultValue = "2", description = "Registrations per second (${DEFAULT-VALUE}).")
-    private double changes;
+    @Option(names = "--changes", description = "Registrations per second.")
+    private double changes = 2;
 
     @Option(
             names = "--deltas",
@@ -80,59 +66,44 @@ public final class CompatBenchmarkCommand implements Callable<Integer> {
                     + " minutes, so use --warm-up 240 to exclude the initial registrations.")
     private boolean deltas;
 
-    @Option(names = "--warm-up", defaultValue = "10", description = "Seconds of warm-up (${DEFAULT-VALUE}).")
-    private double warmUp;
+    @Mixin
+    private PhaseOptions phases = new PhaseOptions(10, 30);
 
-    @Option(names = "--seconds", defaultValue = "30", description = "Seconds of measurement (${DEFAULT-VALUE}).")
-    private double seconds;
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    private final Path checkout = RunDirectory.checkout();
-    private final NodeJvmCommand java = NodeJvmCommand.ofCheckout(checkout).withLocalClusterFlags();
+    private final NodeJvmCommand java = node.withLocalClusterFlags();
 
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    public Integer call() {
         FleetParameters fleet = fleet();
-        RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
-        print(RunEnvironment.ofMachine(checkout, run.path()).text());
-        Path data = run.path().resolve("registry");
-        // One for the registry and one for Eureka.
-        EventLoopGroup loops = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
-        ExecutorService threads = Executors.newCachedThreadPool();
-        List<String> failures;
-        try (RegistryCluster cluster = new RegistryCluster(nodes, data, java, SETTINGS).withHttp()) {
-            cluster.start();
-            HttpEndpoints servers = HttpEndpoints.of(cluster, loops.next());
-            failures = api == Api.CONSUL
-                    ? report(new ConsulFleetLoad(fleet, servers).measure(threads))
-                    : compare(new EurekaFleetLoad(fleet, servers, threads), data, loops.next());
+        print(environment().text());
+        EventLoopGroup loops = BackgroundThreads.eventLoops(2); // One for the registry and one for Eureka.
+        RegistryCluster cluster = newCluster(nodes, java, SETTINGS).withHttp();
+        try {
+            return runOn(cluster, () -> {
+                HttpEndpoints servers = HttpEndpoints.of(cluster, loops.next());
+                List<String> failures = api == Api.CONSUL
+                        ? report(new ConsulFleetLoad(fleet, servers).measure())
+                        : compare(new EurekaFleetLoad(fleet, servers), cluster.directory(), loops.next());
+                if (!failures.isEmpty()) {
+                    println("FAILED, logs are in %s:%n  %s"
+                            .formatted(cluster.directory(), String.join("\n  ", failures)));
+                }
+                return failures.isEmpty();
+            });
         } finally {
-            threads.shutdownNow();
-            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).get();
+            loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
         }
-        if (!failures.isEmpty()) {
-            print("FAILED, logs are in %s:%n  %s%n".formatted(data, String.join("\n  ", failures)));
-            return 1;
-        }
-        run.delete(data);
-        return 0;
     }
 
     private FleetParameters fleet() {
-        if (nodes != 1 && nodes != 3 && nodes != 5) {
-            throw new ParameterException(spec.commandLine(), "--nodes: " + nodes + " (expected: 1, 3 or 5)");
-        }
+        require(nodes == 1 || nodes == 3 || nodes == 5, "--nodes: " + nodes + " (expected: 1, 3 or 5)");
         try {
-            return new FleetParameters(instances, clients, changes, LoadPhases.ofSeconds(warmUp, seconds));
+            return new FleetParameters(instances, clients, changes, phases.get());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
     }
 
-    private List<String> compare(EurekaFleetLoad ours, Path data, EventLoop loop)
-            throws InterruptedException, ExecutionException {
+    private List<String> compare(EurekaFleetLoad ours, Path data, EventLoop loop) {
         if (!Files.exists(checkout.resolve(EUREKA_SERVER))) {
             print("No Eureka server to compare with: '.ci/fleets/build eureka-server' fetches one.\n");
             ours.populate();
@@ -141,17 +112,20 @@ public final class CompatBenchmarkCommand implements Callable<Integer> {
         }
         int port = PortAllocator.find(1).get(0);
         try (ServerProcess server = startEureka(port, data)) {
-            EurekaFleetLoad theirs = new EurekaFleetLoad(
-                    ours.fleet(), new HttpEndpoints(List.of(server), List.of(port), loop), ours.threads());
-            Future<?> populated = ours.threads().submit(theirs::populate);
+            EurekaFleetLoad theirs =
+                    new EurekaFleetLoad(ours.fleet(), new HttpEndpoints(List.of(server), List.of(port), loop));
+            CompletableFuture<Boolean> populated = BackgroundThreads.supply("eureka", () -> {
+                theirs.populate();
+                return true;
+            });
             ours.populate();
-            populated.get();
+            populated.join();
             print(REGISTERED);
-            Future<FleetResults> eureka = ours.threads().submit(() -> theirs.measure(deltas));
+            CompletableFuture<FleetResults> eureka = BackgroundThreads.supply("eureka", () -> theirs.measure(deltas));
             FleetResults registry = ours.measure(deltas);
-            print(registry.comparisonTable("Eureka", eureka.get()));
+            print(registry.comparisonTable("Eureka", eureka.join()));
             List<String> failures = new ArrayList<>(registry.failures());
-            eureka.get().failures().forEach(failure -> failures.add("the Eureka server: " + failure));
+            eureka.join().failures().forEach(failure -> failures.add("the Eureka server: " + failure));
             return failures;
         }
     }
@@ -169,11 +143,5 @@ public final class CompatBenchmarkCommand implements Callable<Integer> {
     private List<String> report(FleetResults figures) {
         print(figures.table());
         return figures.failures();
-    }
-
-    private void print(Object text) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(text);
-        out.flush();
     }
 }

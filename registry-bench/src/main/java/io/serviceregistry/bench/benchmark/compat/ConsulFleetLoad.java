@@ -3,16 +3,15 @@ package io.serviceregistry.bench.benchmark.compat;
 import io.serviceregistry.bench.load.HttpClientConnection;
 import io.serviceregistry.bench.load.HttpClientConnection.Request;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
-import io.serviceregistry.bench.load.OpenLoopDriver;
+import io.serviceregistry.bench.load.SampleInstance;
 import io.serviceregistry.bench.report.LatencyHistogram;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 
@@ -40,24 +39,19 @@ final class ConsulFleetLoad {
     }
 
     /** Runs the load and returns its results. The long polls continue until the servers stop. */
-    FleetResults measure(ExecutorService threads) throws InterruptedException, ExecutionException {
+    FleetResults measure() {
         servers.populate(fleet.instances(), instance -> registration(instance, ""));
         List<Poller> pollers =
                 IntStream.range(0, fleet.clients()).mapToObj(Poller::new).toList();
-        for (Poller poller : pollers) {
-            poller.start();
-        }
+        pollers.forEach(Poller::start);
         LoadPhases phases = fleet.phases();
         measureFromNanos = nowNanos() + phases.warmUp().toNanos();
-        Future<LoadResult> changes = threads.submit(() -> OpenLoopDriver.run(
-                servers.callers(HttpEndpoints.WRITERS, this::change), fleet.changesPerSecond(), phases));
+        CompletableFuture<LoadResult> changes = LoadDriver.start(
+                servers.callers(HttpEndpoints.WRITERS, this::change), fleet.changesPerSecond(), phases);
         FleetResults results = new FleetResults();
         results.addCpu(servers.cpuPercent(phases.warmUp(), phases.measure()));
-        results.add("registration", changes.get());
-        long deadline = nowNanos() + CATCH_UP_TIMEOUT.toNanos();
-        while (pollers.stream().anyMatch(Poller::isBehind) && nowNanos() < deadline) {
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        results.add("registration", changes.join());
+        Polling.until(CATCH_UP_TIMEOUT, () -> pollers.stream().noneMatch(Poller::isBehind));
         Duration idle = phases.measure().dividedBy(IDLE_FRACTION);
         results.add(
                 "CPU while nothing changes, % of a core", FleetResults.sum(servers.cpuPercent(Duration.ZERO, idle)));
@@ -83,7 +77,7 @@ final class ConsulFleetLoad {
 
     private Request registration(int instance, String tags) {
         String body = "{\"ID\": \"i-%s\", \"Name\": \"%s\", \"Address\": \"%s\", \"Port\": 8080, \"Tags\": [%s]}"
-                .formatted(instance, fleet.service(instance), FleetParameters.host(instance), tags);
+                .formatted(instance, fleet.service(instance), SampleInstance.address(instance), tags);
         return new Request("PUT", "/v1/agent/service/register", body);
     }
 
@@ -102,8 +96,8 @@ final class ConsulFleetLoad {
             connection = servers.connect(client);
         }
 
-        void start() throws InterruptedException, ExecutionException {
-            onResponse(connection.send(poll("0")).get());
+        void start() {
+            onResponse(connection.send(poll("0")).join());
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // A failure is stored in the failure field.

@@ -2,12 +2,11 @@ package io.serviceregistry.bench.benchmark.compat;
 
 import io.serviceregistry.bench.load.HttpClientConnection.Request;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadResult;
-import io.serviceregistry.bench.load.OpenLoopDriver;
+import io.serviceregistry.bench.load.SampleInstance;
 import java.util.Locale;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
@@ -15,7 +14,7 @@ import java.util.regex.Pattern;
  * Simulates Eureka clients with default settings: each instance sends a heartbeat, and each client fetches the registry, every 30 seconds.
  * Heartbeats use as many connections as fetches, because each real instance has its own connection.
  */
-record EurekaFleetLoad(FleetParameters fleet, HttpEndpoints servers, ExecutorService threads) {
+record EurekaFleetLoad(FleetParameters fleet, HttpEndpoints servers) {
     private static final double INTERVAL_SECONDS = 30;
     private static final Request FULL_FETCH = new Request("GET", "/eureka/apps/", "");
     private static final Request DELTA = new Request("GET", "/eureka/apps/delta", "");
@@ -41,18 +40,18 @@ record EurekaFleetLoad(FleetParameters fleet, HttpEndpoints servers, ExecutorSer
         servers.sendToEach(FULL_FETCH);
     }
 
-    FleetResults measure(boolean deltas) throws InterruptedException, ExecutionException {
+    FleetResults measure(boolean deltas) {
         Request fetch = deltas ? DELTA : FULL_FETCH;
-        Future<LoadResult> fetches = start(fleet.clients(), fleet.clients() / INTERVAL_SECONDS, i -> fetch);
-        Future<LoadResult> heartbeats = start(fleet.clients(), fleet.instances() / INTERVAL_SECONDS, this::heartbeat);
-        Future<LoadResult> changes = start(HttpEndpoints.WRITERS, fleet.changesPerSecond(), this::change);
+        var fetches = start(fleet.clients(), fleet.clients() / INTERVAL_SECONDS, i -> fetch);
+        var heartbeats = start(fleet.clients(), fleet.instances() / INTERVAL_SECONDS, this::heartbeat);
+        var changes = start(HttpEndpoints.WRITERS, fleet.changesPerSecond(), this::change);
         FleetResults results = new FleetResults();
         results.addCpu(
                 servers.cpuPercent(fleet.phases().warmUp(), fleet.phases().measure()));
-        results.add("fetch", fetches.get());
-        results.add("heartbeat", heartbeats.get());
-        results.add("registration", changes.get());
-        Response list = servers.connect(0).send(FULL_FETCH).get();
+        results.add("fetch", fetches.join());
+        results.add("heartbeat", heartbeats.join());
+        results.add("registration", changes.join());
+        Response list = servers.connect(0).send(FULL_FETCH).join();
         results.add("the whole list as sent, KB", list.body().length / 1e3);
         long listed = INSTANCE.matcher(list.text()).results().count();
         if (listed != fleet.instances()) {
@@ -61,9 +60,9 @@ record EurekaFleetLoad(FleetParameters fleet, HttpEndpoints servers, ExecutorSer
         return results;
     }
 
-    private Future<LoadResult> start(int clients, double perSecond, IntFunction<Request> ofInstance) {
-        return threads.submit(() -> OpenLoopDriver.run(
-                servers.callers(clients, i -> ofInstance.apply(i % fleet.instances())), perSecond, fleet.phases()));
+    private CompletableFuture<LoadResult> start(int clients, double perSecond, IntFunction<Request> ofInstance) {
+        return LoadDriver.start(
+                servers.callers(clients, i -> ofInstance.apply(i % fleet.instances())), perSecond, fleet.phases());
     }
 
     /** Returns a re-registration. Starts from the last instance, so that the first change does not race with that instance's heartbeat. */
@@ -73,12 +72,12 @@ record EurekaFleetLoad(FleetParameters fleet, HttpEndpoints servers, ExecutorSer
 
     private Request registration(int instance) {
         String body = REGISTRATION.formatted(
-                FleetParameters.host(instance), fleet.service(instance), app(instance), System.currentTimeMillis());
+                SampleInstance.address(instance), fleet.service(instance), app(instance), System.currentTimeMillis());
         return new Request("POST", "/eureka/apps/" + app(instance), body);
     }
 
     private Request heartbeat(int instance) {
-        String id = FleetParameters.host(instance) + ':' + fleet.service(instance) + ":8080";
+        String id = SampleInstance.address(instance) + ':' + fleet.service(instance) + ":8080";
         return new Request("PUT", "/eureka/apps/" + app(instance) + '/' + id + "?status=UP", "");
     }
 

@@ -20,9 +20,4 @@ record FleetParameters(int instances, int clients, double changesPerSecond, Load
     String service(int instance) {
         return "service-" + (instance % services());
     }
-
-    /** Returns a made-up IP address for an instance. Nothing connects to it. */
-    static String host(int instance) {
-        return "10." + ((instance >> 16) & 255) + '.' + ((instance >> 8) & 255) + '.' + (instance & 255);
-    }
 }

@@ -45,7 +45,7 @@ final class FleetResults {
 
     ResultTable table() {
         ResultTable table = new ResultTable("", "registry");
-        values.forEach((measure, value) -> table.row(measure, ResultTable.formatNumber(value)));
+        values.forEach((measure, value) -> table.row(measure, value));
         return table;
     }
 
@@ -53,11 +53,7 @@ final class FleetResults {
         ResultTable table = new ResultTable("", "registry", name, "ratio");
         values.forEach((measure, value) -> {
             double theirs = other.values.getOrDefault(measure, Double.NaN);
-            table.row(
-                    measure,
-                    ResultTable.formatNumber(value),
-                    ResultTable.formatNumber(theirs),
-                    ResultTable.formatNumber(value / theirs));
+            table.row(measure, value, theirs, value / theirs);
         });
         return table;
     }

@@ -1,13 +1,14 @@
 package io.serviceregistry.bench.benchmark.health;
 
-import io.grpc.ManagedChannel;
-import io.serviceregistry.bench.cluster.Polling;
+import io.grpc.CallOptions;
+import io.serviceregistry.bench.benchmark.BenchmarkCommand;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.RunDirectory;
 import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadDriver;
+import io.serviceregistry.bench.load.UnaryCalls;
 import io.serviceregistry.bench.report.ResultTable;
-import io.serviceregistry.bench.report.RunEnvironment;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.ServicesQuery;
@@ -16,40 +17,30 @@ import io.serviceregistry.proto.v1.Probe;
 import io.serviceregistry.proto.v1.ProbeKind;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
-import io.serviceregistry.testkit.NodeJvmCommand;
+import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code registry-bench checks}: measures the CPU usage, memory and distribution over time of many HTTP health checks. */
 @Command(
         name = "checks",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Starts three nodes that run HTTP health checks every 10 s, measures their cost, and" + " kills one node.",
             "The nodes or the agent share the machine with the server that they probe."
         })
-public final class HealthCheckBenchmarkCommand implements Callable<Integer> {
+public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration CALL_DEADLINE = Duration.ofMinutes(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250); // Polling adds load to the nodes.
@@ -60,11 +51,11 @@ public final class HealthCheckBenchmarkCommand implements Callable<Integer> {
     @Option(names = "--agent", description = "Run the checks on one agent with a single node, one service per check.")
     private boolean agent;
 
-    @Option(names = "--checks", description = "Number of checks (10000; with --agent 1000).")
+    @Option(names = "--checks", description = "Number of checks; 0 means 10000, or 1000 with --agent.")
     private int checks;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Duration of the measurement (${DEFAULT-VALUE}).")
-    private int seconds;
+    @Option(names = "--seconds", description = "Duration of the measurement.")
+    private int seconds = 10;
 
     @Option(
             names = "--quick",
@@ -76,84 +67,69 @@ public final class HealthCheckBenchmarkCommand implements Callable<Integer> {
             description = "Make all services unresponsive at once, and measure only the time until all are DOWN.")
     private boolean freeze;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
-    private final Path checkout = RunDirectory.checkout();
-    private final ResultTable table = new ResultTable("measure", "unit", "figure");
+    private final ResultTable table = ResultTable.ofMeasurements();
 
     @Override
-    public Integer call() throws Exception {
-        if (checks < 0 || seconds < 1) {
-            throw new ParameterException(spec.commandLine(), "--checks and --seconds must be at least 1");
-        }
-        if (agent && freeze) {
-            throw new ParameterException(spec.commandLine(), "--freeze cannot be combined with --agent");
-        }
+    public Integer call() {
+        require(checks >= 0 && seconds >= 1, "--checks and --seconds must be at least 1");
+        require(!agent || !freeze, "--freeze cannot be combined with --agent");
         if (checks == 0) {
             checks = agent ? 1_000 : 10_000;
         }
-        NodeJvmCommand java =
-                quick ? NodeJvmCommand.ofCheckout(checkout).withFastStartFlags() : NodeJvmCommand.ofCheckout(checkout);
-        RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
-        Path data = run.path().resolve("registry");
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(RunEnvironment.ofMachine(checkout, run.path()).text());
-        out.printf("%d checks on %s%n", checks, agent ? "one agent" : "three nodes");
-        try (ProbeTargetServer services = new ProbeTargetServer();
-                RegistryCluster cluster =
-                        new RegistryCluster(agent ? 1 : 3, data, java, "checks:\n  allow: loopback\n")) {
-            cluster.start();
+        print(environment().text());
+        println(checks + " checks on " + (agent ? "one agent" : "three nodes"));
+        RegistryCluster cluster =
+                newCluster(agent ? 1 : 3, quick ? node.withFastStartFlags() : node, "checks:\n  allow: loopback\n");
+        return runOn(cluster, () -> {
             await("the feature level of probes", () -> cluster.status("n1").getFeatureLevel() >= PROBE_FEATURE_LEVEL);
-            if (agent) {
-                try (ServerProcess process = startAgent(cluster, services, run.path())) {
-                    measure(cluster, services, List.of(process));
+            try (ProbeTargetServer services = new ProbeTargetServer()) {
+                if (agent) {
+                    try (ServerProcess process = startAgent(cluster, services, runDirectory())) {
+                        measure(cluster, services, List.of(process));
+                    }
+                } else if (freeze) {
+                    register(cluster, services);
+                    freezeAll(cluster, services);
+                } else {
+                    register(cluster, services);
+                    measure(
+                            cluster,
+                            services,
+                            cluster.ids().stream().map(cluster::process).toList());
+                    killOne(cluster, services);
                 }
-            } else if (freeze) {
-                register(cluster, services);
-                freezeAll(cluster, services);
-            } else {
-                register(cluster, services);
-                measure(
-                        cluster,
-                        services,
-                        cluster.ids().stream().map(cluster::process).toList());
-                killOne(cluster, services);
             }
-        }
-        out.print(table);
-        out.flush();
-        run.delete(data);
-        return 0;
+            print(table);
+            return true;
+        });
     }
 
-    private void register(RegistryCluster cluster, ProbeTargetServer services) throws Exception {
-        ManagedChannel channel = GrpcChannels.builderFor(cluster.address("n1")).build();
-        Queue<Future<?>> inFlight = new ArrayDeque<>();
-        try {
-            for (int i = 0; i < checks; i++) {
-                InstanceSpec.Builder instance = InstanceSpec.newBuilder();
-                instance.getKeyBuilder().setService("s" + i / 100).setInstanceId("i" + i);
-                instance.getLeaseBuilder().setNoTtl(true);
-                instance.addEndpointsBuilder().setUri(services.endpoint());
-                instance.addChecksBuilder()
-                        .setName("http")
-                        .setProbe(Probe.newBuilder()
-                                .setKind(ProbeKind.PROBE_KIND_HTTP)
-                                .setPath("/" + i)
-                                .setIntervalMillis(INTERVAL.toMillis()));
-                inFlight.add(RegistrationServiceGrpc.newFutureStub(channel)
-                        .withDeadlineAfter(CALL_DEADLINE)
-                        .register(RegisterRequest.newBuilder()
-                                .setInstance(instance)
-                                .build()));
-                while (inFlight.size() > Math.min(MAX_IN_FLIGHT, checks - 1 - i)) {
-                    inFlight.remove().get();
-                }
-            }
-        } finally {
-            channel.shutdownNow();
+    private void register(RegistryCluster cluster, ProbeTargetServer services) {
+        try (GrpcChannels channels = new GrpcChannels(List.of(cluster.address("n1")), 1)) {
+            List<LoadCaller> callers = LoadCaller.copies(
+                    MAX_IN_FLIGHT,
+                    call -> UnaryCalls.start(
+                            channels.forIndex(0)
+                                    .newCall(
+                                            RegistrationServiceGrpc.getRegisterMethod(),
+                                            CallOptions.DEFAULT.withDeadlineAfter(CALL_DEADLINE)),
+                            registration(call.number(), services)));
+            LoadDriver.preload(callers, checks);
         }
+    }
+
+    private static RegisterRequest registration(long number, ProbeTargetServer services) {
+        InstanceSpec.Builder instance = InstanceSpec.newBuilder();
+        instance.getKeyBuilder().setService("s" + number / 100).setInstanceId("i" + number);
+        instance.getLeaseBuilder().setNoTtl(true);
+        instance.addEndpointsBuilder().setUri(services.endpoint());
+        instance.addChecksBuilder()
+                .setName("http")
+                .setProbe(Probe.newBuilder()
+                        .setKind(ProbeKind.PROBE_KIND_HTTP)
+                        .setPath("/" + number)
+                        .setIntervalMillis(INTERVAL.toMillis()));
+        return RegisterRequest.newBuilder().setInstance(instance).build();
     }
 
     private ServerProcess startAgent(RegistryCluster cluster, ProbeTargetServer services, Path directory)
@@ -195,7 +171,7 @@ public final class HealthCheckBenchmarkCommand implements Callable<Integer> {
                 "probes in a second: least, mean, most",
                 "",
                 DoubleStream.of((double) perSecond.getMin(), perSecond.getAverage(), (double) perSecond.getMax()));
-        table.row("changes meanwhile", "", Long.toString(revision(cluster) - revision));
+        table.row("changes meanwhile", "", revision(cluster) - revision);
     }
 
     private void killOne(RegistryCluster cluster, ProbeTargetServer services) {
@@ -204,11 +180,8 @@ public final class HealthCheckBenchmarkCommand implements Callable<Integer> {
         long killedNanos = System.nanoTime();
         services.resetProbed();
         await("the checks of the killed node to resume", () -> services.probed() == checks);
-        table.row(
-                "a node killed: all probed again after",
-                "s",
-                ResultTable.formatNumber((System.nanoTime() - killedNanos) / 1e9));
-        table.row("changes meanwhile", "", Long.toString(revision(cluster) - revision));
+        table.row("a node killed: all probed again after", "s", (System.nanoTime() - killedNanos) / 1e9);
+        table.row("changes meanwhile", "", revision(cluster) - revision);
     }
 
     private void freezeAll(RegistryCluster cluster, ProbeTargetServer services) {
@@ -216,7 +189,7 @@ public final class HealthCheckBenchmarkCommand implements Callable<Integer> {
         long frozenNanos = System.nanoTime();
         services.freeze();
         awaitHealthy(cluster, 0);
-        table.row("all frozen: all DOWN after", "s", ResultTable.formatNumber((System.nanoTime() - frozenNanos) / 1e9));
+        table.row("all frozen: all DOWN after", "s", (System.nanoTime() - frozenNanos) / 1e9);
     }
 
     private void row(String measure, String unit, DoubleStream figures) {
@@ -241,11 +214,6 @@ public final class HealthCheckBenchmarkCommand implements Callable<Integer> {
     }
 
     private static void await(String what, BooleanSupplier done) {
-        if (!Polling.until(() -> {
-            Polling.sleep(POLL_INTERVAL);
-            return done.getAsBoolean();
-        })) {
-            throw new IllegalStateException("timed out waiting for " + what);
-        }
+        Polling.await(what, Polling.TIMEOUT, POLL_INTERVAL, done);
     }
 }

@@ -4,15 +4,16 @@ import io.serviceregistry.bench.cluster.AutoRenewedInstances;
 import io.serviceregistry.bench.cluster.GeneratedToken;
 import io.serviceregistry.bench.cluster.Jcmd;
 import io.serviceregistry.bench.cluster.RegistryCluster;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.report.PairedComparison;
-import io.serviceregistry.bench.report.PairedComparison.Direction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -38,7 +39,7 @@ final class IsolationBenchmark {
     private IsolationBenchmark(SecurityBenchmarkContext context, RegistryCluster cluster) {
         this.context = context;
         this.cluster = cluster;
-        SecurityBenchmarkContext.start(cluster);
+        cluster.startAndAwaitReady();
         this.leader = cluster.status("n1").getHeader().getLeaderId();
     }
 
@@ -93,32 +94,32 @@ final class IsolationBenchmark {
             disturbances.forEach(
                     disturbance -> conditions.add(Stream.concat(baseline.stream(), disturbance.traffic().stream())
                             .toList()));
-            Jcmd jvm =
-                    new Jcmd(context.java().javaHome(), cluster.process(leader).pid());
+            Jcmd jvm = cluster.jcmd(leader);
             long heap = jvm.heapBytesInUse();
             long term = cluster.status(leader).getTerm();
             long losses = kept.losses();
 
             report(baseline, disturbances, context.runInterleaved(conditions, this::run));
-            context.output()
-                    .accept("leases lost: %d of %d; new terms: %d"
+            context.print("leases lost: %d of %d; new terms: %d"
+                    .formatted(
+                            kept.losses() - losses,
+                            LEASES,
+                            cluster.status(leader).getTerm() - term));
+            context.print(
+                    "leader's heap after a collection: %d MiB before, %d MiB after; resident after each run: %d to %d MiB%n"
                             .formatted(
-                                    kept.losses() - losses,
-                                    LEASES,
-                                    cluster.status(leader).getTerm() - term));
-            context.output()
-                    .accept(
-                            "leader's heap after a collection: %d MiB before, %d MiB after; resident after each run: %d to %d MiB%n"
-                                    .formatted(
-                                            heap >> 20,
-                                            jvm.heapBytesInUse() >> 20,
-                                            resident.getMin() >> 20,
-                                            resident.getMax() >> 20));
+                                    heap >> 20,
+                                    jvm.heapBytesInUse() >> 20,
+                                    resident.getMin() >> 20,
+                                    resident.getMax() >> 20));
         }
     }
 
     private List<LoadResult> run(List<OpenLoopTraffic> traffic, LoadPhases phases) {
-        List<LoadResult> results = OpenLoopTraffic.runConcurrently(traffic, phases);
+        List<CompletableFuture<LoadResult>> running = traffic.stream()
+                .map(each -> LoadDriver.start(each.callers(), each.perSecond(), phases))
+                .toList();
+        List<LoadResult> results = running.stream().map(CompletableFuture::join).toList();
         resident.accept(cluster.process(leader).residentBytes());
         return results;
     }
@@ -134,27 +135,21 @@ final class IsolationBenchmark {
         for (int i = 0; i < disturbances.size(); i++) {
             String name = disturbances.get(i).name();
             List<List<LoadResult>> with = runs.get(i + 1);
-            context.output()
-                    .accept(name + ": "
-                            + disturbances
-                                    .get(i)
-                                    .outcomeSummary()
-                                    .apply(with.stream()
-                                            .flatMap(round -> round.stream().skip(baseline.size())))
-                            + ", others: "
-                            + SecurityBenchmarkContext.outcomes(with.stream()
-                                    .flatMap(round -> round.stream().limit(baseline.size()))));
+            Stream<LoadResult> own =
+                    with.stream().flatMap(round -> round.stream().skip(baseline.size()));
+            Stream<LoadResult> others =
+                    with.stream().flatMap(round -> round.stream().limit(baseline.size()));
+            context.print(name + ": " + disturbances.get(i).outcomeSummary().apply(own) + ", others: "
+                    + SecurityBenchmarkContext.outcomes(others));
             for (int kind = 0; kind < baseline.size(); kind++) {
-                comparisons.add(new PairedComparison(
+                comparisons.add(PairedComparison.ofCost(
                         name + ": others' " + baseline.get(kind).name() + ", p99",
                         "ms",
-                        Direction.LESS,
                         p99(runs.get(0), kind),
                         p99(with, kind)));
             }
         }
-        context.output()
-                .accept(PairedComparison.table(comparisons, "without", "with").toString());
+        context.print(PairedComparison.table(comparisons, "without", "with"));
     }
 
     private static List<Double> p99(List<List<LoadResult>> rounds, int kind) {

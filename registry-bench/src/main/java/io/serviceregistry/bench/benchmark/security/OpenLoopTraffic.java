@@ -1,19 +1,13 @@
 package io.serviceregistry.bench.benchmark.security;
 
-import io.serviceregistry.bench.load.BackgroundThreads;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.InstancePreloader;
 import io.serviceregistry.bench.load.LoadCaller;
-import io.serviceregistry.bench.load.LoadPhases;
-import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
-import io.serviceregistry.bench.load.OpenLoopDriver;
 import io.serviceregistry.bench.load.Workload;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,16 +28,5 @@ record OpenLoopTraffic(String name, List<LoadCaller> callers, double perSecond) 
                 .map(kind -> new OpenLoopTraffic(
                         kind.name().toLowerCase(Locale.ROOT), kind.callers(target, size, names, leases), perSecond))
                 .toList();
-    }
-
-    /** Runs all loads concurrently and returns their results in the same order. */
-    static List<LoadResult> runConcurrently(List<OpenLoopTraffic> all, LoadPhases phases) {
-        Executor threads =
-                loop -> BackgroundThreads.named("traffic").newThread(loop).start();
-        List<CompletableFuture<LoadResult>> running = all.stream()
-                .map(each -> CompletableFuture.supplyAsync(
-                        () -> OpenLoopDriver.run(each.callers, each.perSecond, phases), threads))
-                .toList();
-        return running.stream().map(CompletableFuture::join).toList();
     }
 }

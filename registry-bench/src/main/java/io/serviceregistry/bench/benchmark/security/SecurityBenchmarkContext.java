@@ -42,11 +42,9 @@ record SecurityBenchmarkContext(
         return new RegistryCluster(3, directory.resolve(name), java, settings);
     }
 
-    /** Starts a cluster, waits until all nodes respond, and authorizes the load generator. */
-    static void start(RegistryCluster cluster) {
-        cluster.start();
-        cluster.ids().forEach(cluster::status);
-        cluster.authorizeLoad();
+    /** Prints one line of the report. */
+    void print(Object line) {
+        output.accept(line.toString());
     }
 
     static LoadTarget target(List<String> addresses, ClientCredentials credentials) {

@@ -1,10 +1,9 @@
 package io.serviceregistry.bench.benchmark.security;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.ClosedLoopDriver;
 import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.InstancePreloader;
 import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
@@ -22,9 +21,7 @@ final class SecurityOverheadBenchmark {
     private record Scenario(String name, Workload workload, int callers, ReadMode readMode) {
         List<LoadCaller> createCallers(LoadTarget target) {
             Workload.Size size = new Workload.Size(callers, 256, 1, 100, readMode, 1);
-            InstanceNames names = new InstanceNames(name.replace(' ', '-'));
-            return workload.callers(
-                    target, size, names, InstancePreloader.register(target, names, workload.initialInstances(size)));
+            return workload.prepare(target, size, new InstanceNames(name.replace(' ', '-')));
         }
     }
 
@@ -44,22 +41,19 @@ final class SecurityOverheadBenchmark {
                         .withTls(SecurityBenchmarkContext.LIFETIME)
                         .withAccessControl()) {
             List<RegistryCluster> clusters = List.of(plain, tls, accessControlled);
-            clusters.forEach(SecurityBenchmarkContext::start);
+            clusters.forEach(RegistryCluster::startAndAwaitReady);
             List<PairedComparison> comparisons = new ArrayList<>();
             for (Scenario scenario : SCENARIOS) {
                 List<List<LoadResult>> runs = run(context, scenario, clusters);
-                context.output()
-                        .accept(scenario.name() + ": "
-                                + runs.stream()
-                                        .map(List::stream)
-                                        .map(SecurityBenchmarkContext::outcomes)
-                                        .toList());
+                context.print(scenario.name() + ": "
+                        + runs.stream()
+                                .map(List::stream)
+                                .map(SecurityBenchmarkContext::outcomes)
+                                .toList());
                 comparisons.add(compare(scenario.name() + ", TLS", runs.get(1), runs.get(0)));
                 comparisons.add(compare(scenario.name() + ", TLS and rights", runs.get(2), runs.get(0)));
             }
-            context.output()
-                    .accept(PairedComparison.table(comparisons, "secure", "plaintext")
-                            .toString());
+            context.print(PairedComparison.table(comparisons, "secure", "plaintext"));
         }
     }
 
@@ -70,7 +64,8 @@ final class SecurityOverheadBenchmark {
                 .toList();
         try {
             return context.runInterleaved(
-                    targets.stream().map(scenario::createCallers).toList(), ClosedLoopDriver::run);
+                    targets.stream().map(scenario::createCallers).toList(),
+                    (callers, phases) -> LoadDriver.run(callers, LoadDriver.CLOSED_LOOP, phases));
         } finally {
             targets.forEach(LoadTarget::close);
         }

@@ -1,26 +1,20 @@
 package io.serviceregistry.bench.benchmark.size;
 
+import io.serviceregistry.testkit.Polling;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Times a node's snapshots from outside the process by polling its data directory. */
-final class SnapshotObserver {
-    private static final long POLL_NANOS = 2_000_000;
-    private static final long TIMEOUT_NANOS = 300_000_000_000L;
-
-    private final Path dataDirectory;
-
-    SnapshotObserver(Path dataDirectory) {
-        this.dataDirectory = dataDirectory;
-    }
-
+record SnapshotObserver(Path dataDirectory) {
     /** The start time, end time and file size of a completed snapshot. */
     record Snapshot(long startNanos, long endNanos, long bytes) {
         double seconds() {
@@ -45,8 +39,8 @@ final class SnapshotObserver {
     private long newestBytes() {
         return files().stream()
                 .filter(file -> name(file).matches("snapshot\\.\\d+_\\d+"))
-                .max((a, b) -> Long.compare(index(a), index(b)))
-                .map(SnapshotObserver::size)
+                .max(Comparator.comparingLong(SnapshotObserver::index))
+                .map(file -> Unchecked.get(() -> Files.size(file)))
                 .orElseThrow(() -> new IllegalStateException("no snapshot in " + dataDirectory));
     }
 
@@ -77,21 +71,7 @@ final class SnapshotObserver {
         }
     }
 
-    private static long size(Path file) {
-        try {
-            return Files.size(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     private static void await(BooleanSupplier condition) {
-        long until = System.nanoTime() + TIMEOUT_NANOS;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - until > 0) {
-                throw new IllegalStateException("no snapshot was written within five minutes");
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        Polling.await("a snapshot", Duration.ofMinutes(5), Duration.ofMillis(2), condition);
     }
 }

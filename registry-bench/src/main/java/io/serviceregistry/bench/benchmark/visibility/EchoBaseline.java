@@ -9,24 +9,23 @@ import io.grpc.stub.ServerCalls;
 import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.UnaryCalls;
 import io.serviceregistry.proto.v1.RegisterRequest;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
+import io.serviceregistry.testkit.Unchecked;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A latency baseline: a gRPC server that only echoes a registration request, called over the same kind of connection as the nodes. It
  * measures the overhead of gRPC and the machine without any registry work. Runs in this process, so it needs no separate startup.
  */
 final class EchoBaseline implements AutoCloseable {
+    private static final MethodDescriptor.Marshaller<RegisterRequest> MARSHALLER =
+            ProtoUtils.marshaller(RegisterRequest.getDefaultInstance());
     private static final MethodDescriptor<RegisterRequest, RegisterRequest> METHOD =
-            MethodDescriptor.<RegisterRequest, RegisterRequest>newBuilder()
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(MethodDescriptor.generateFullMethodName("bench.Echo", "Echo"))
-                    .setRequestMarshaller(ProtoUtils.marshaller(RegisterRequest.getDefaultInstance()))
-                    .setResponseMarshaller(ProtoUtils.marshaller(RegisterRequest.getDefaultInstance()))
+            RegistrationServiceGrpc.getRegisterMethod().toBuilder(MARSHALLER, MARSHALLER)
+                    .setFullMethodName("bench.Echo/Echo")
                     .build();
 
     private final Server server;
@@ -40,21 +39,17 @@ final class EchoBaseline implements AutoCloseable {
                     observer.onCompleted();
                 }))
                 .build();
-        try {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                    .directExecutor()
-                    .addService(service)
-                    .build()
-                    .start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        server = Unchecked.get(NettyServerBuilder.forAddress(address)
+                .directExecutor()
+                .addService(service)
+                .build()::start);
         channels = new GrpcChannels(List.of("127.0.0.1:" + server.getPort()), 1);
     }
 
-    /** Starts an echo call. Exactly one of the two callbacks is invoked. */
-    void call(RegisterRequest request, Runnable onResponse, Consumer<String> onFailure) {
-        UnaryCalls.call(channels.forIndex(0), METHOD, request, same -> onResponse.run(), onFailure);
+    /** Starts an echo call. */
+    CompletableFuture<?> call(RegisterRequest request) {
+        return UnaryCalls.start(channels.forIndex(0), METHOD, request);
     }
 
     @Override

@@ -15,11 +15,11 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * An asynchronous client for the instances of one namespace, with one connection per node and an explicit node for each call. Each call
- * invokes exactly one of its two callbacks, on the connection's event loop.
+ * An asynchronous client for the instances of one namespace, with one connection per node and an explicit node for each call. Calls
+ * complete on the connection's event loop.
  */
 final class NamespaceClient implements AutoCloseable {
     private final List<Node> nodes;
@@ -47,35 +47,21 @@ final class NamespaceClient implements AutoCloseable {
         return RegisterRequest.newBuilder().setInstance(instance).build();
     }
 
-    void register(int node, RegisterRequest request, Runnable acknowledged, Consumer<String> failed) {
-        UnaryCalls.call(
-                channels.forIndex(node),
-                RegistrationServiceGrpc.getRegisterMethod(),
-                request,
-                response -> acknowledged.run(),
-                failed);
+    CompletableFuture<?> register(int node, RegisterRequest request) {
+        return UnaryCalls.start(channels.forIndex(node), RegistrationServiceGrpc.getRegisterMethod(), request);
     }
 
     /** Looks up the instance's service on a node, and reports whether the response contains the instance. */
-    void lookUp(
-            int node,
-            InstanceNames.Name name,
-            Consistency consistency,
-            Consumer<Boolean> found,
-            Consumer<String> failed) {
+    CompletableFuture<Boolean> lookUp(int node, InstanceNames.Name name, Consistency consistency) {
         DiscoverRequest request = DiscoverRequest.newBuilder()
                 .setNamespace(namespace)
                 .setService(name.service())
                 .setRead(ReadOptions.newBuilder().setConsistency(consistency))
                 .build();
-        UnaryCalls.call(
-                channels.forIndex(node),
-                DiscoveryServiceGrpc.getDiscoverMethod(),
-                request,
-                response -> found.accept(response.getInstancesList().stream()
+        return UnaryCalls.start(channels.forIndex(node), DiscoveryServiceGrpc.getDiscoverMethod(), request)
+                .thenApply(response -> response.getInstancesList().stream()
                         .anyMatch(instance ->
-                                instance.getSpec().getKey().getInstanceId().equals(name.id()))),
-                failed);
+                                instance.getSpec().getKey().getInstanceId().equals(name.id())));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.serviceregistry.proto.v1.WatchEvent;
 import io.serviceregistry.proto.v1.WatchEventKind;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
+import io.serviceregistry.testkit.Unchecked;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,14 +45,8 @@ final class NodeWatches implements AutoCloseable {
                     request,
                     new EventObserver(i));
         }
-        try {
-            if (!synced.await(SYNC_TIMEOUT_SECONDS, TimeUnit.SECONDS) || !closeReasons.isEmpty()) {
-                throw new IllegalStateException(
-                        "not all watches received their snapshot; closed watches: " + closeReasons);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while opening watches", e);
+        if (!Unchecked.get(() -> synced.await(SYNC_TIMEOUT_SECONDS, TimeUnit.SECONDS)) || !closeReasons.isEmpty()) {
+            throw new IllegalStateException("not all watches received their snapshot; closed watches: " + closeReasons);
         }
     }
 

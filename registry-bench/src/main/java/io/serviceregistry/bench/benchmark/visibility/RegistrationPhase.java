@@ -1,18 +1,18 @@
 package io.serviceregistry.bench.benchmark.visibility;
 
 import io.serviceregistry.bench.cluster.ClusterRoles.Node;
-import io.serviceregistry.bench.load.FixedRateSchedule;
-import io.serviceregistry.bench.load.InFlightCounter;
 import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The registration phase of the visibility benchmark: sends registrations at a fixed rate to the nodes round-robin, without waiting for
@@ -28,15 +28,14 @@ final class RegistrationPhase {
 
     private static final Duration REMOVE_AFTER = Duration.ZERO;
 
-    private static final long POLL_MICROS = 500;
+    private static final Executor NEXT_POLL =
+            CompletableFuture.delayedExecutor(500, TimeUnit.MICROSECONDS, Runnable::run);
     private static final long POLL_TIMEOUT_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final NamespaceClient client;
     private final VisibilityPlan plan;
     private final WatchEventTracker joined;
     private final VisibilityErrors errors;
-    private final ScheduledExecutorService timer;
-    private final InFlightCounter inFlight = new InFlightCounter();
     private final List<Integer> followers = new ArrayList<>();
 
     private final LatencyHistogram sendDelay = new LatencyHistogram("sent, after it was due");
@@ -48,17 +47,12 @@ final class RegistrationPhase {
     private final LatencyHistogram readAlone = new LatencyHistogram("  that read by itself");
     private final List<LatencyHistogram> local = new ArrayList<>();
 
-    RegistrationPhase(
-            NamespaceClient client,
-            VisibilityPlan plan,
-            WatchEventTracker joined,
-            VisibilityErrors errors,
-            ScheduledExecutorService timer) {
+    RegistrationPhase(NamespaceClient client, VisibilityPlan plan, WatchEventTracker joined, VisibilityErrors errors) {
         this.client = client;
         this.plan = plan;
         this.joined = joined;
         this.errors = errors;
-        this.timer = timer;
+
         for (int i = 0; i < client.nodes().size(); i++) {
             Node node = client.nodes().get(i);
             if (!node.isLeader()) {
@@ -70,125 +64,74 @@ final class RegistrationPhase {
 
     /** Makes all calls and blocks until the last has completed. */
     void run(EchoBaseline echo) {
-        FixedRateSchedule schedule = new FixedRateSchedule(System.nanoTime(), 2 * plan.callsPerSecond());
-        for (long turn = 0; turn < 2 * plan.calls(); turn++) {
-            long due = schedule.dueNanos(turn);
-            for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-                LockSupport.parkNanos(left);
+        List<LoadCaller> callers = LoadCaller.copies(VisibilityPlan.CALLERS, turn -> {
+            long number = turn.number() / 2;
+            var name = new InstanceNames.Name("visible-" + number / InstanceNames.PER_SERVICE, "i-" + number, number);
+            RegisterRequest request = client.registration(name, TTL, REMOVE_AFTER);
+            long sent = System.nanoTime();
+            if (turn.number() % 2 == 1) {
+                return errors.track(echo.call(request).thenRun(() -> recordSince(echoed, sent, name)));
             }
-            long number = turn / 2;
-            boolean measured = number >= plan.warmUpCalls();
-            RegisterRequest request = client.registration(name(number), TTL, REMOVE_AFTER);
-            if (turn % 2 == 0) {
-                register(number, request, due, measured);
-            } else {
-                echo(echo, request, measured);
-            }
-        }
-        inFlight.awaitZero();
+            recordSince(sendDelay, turn.dueNanos(), name);
+            return register(name, request, sent);
+        });
+        LoadDriver.runCalls(callers, 2 * plan.callsPerSecond(), 2 * plan.calls());
     }
 
-    private static InstanceNames.Name name(long number) {
-        return new InstanceNames.Name("visible-" + number / InstanceNames.PER_SERVICE, "i-" + number, number);
-    }
-
-    private void echo(EchoBaseline echo, RegisterRequest request, boolean measured) {
-        inFlight.enter();
-        long sent = System.nanoTime();
-        echo.call(
-                request,
-                () -> {
-                    recordIfMeasured(echoed, System.nanoTime() - sent, measured);
-                    inFlight.exit();
-                },
-                this::onCallFailure);
-    }
-
-    private void register(long number, RegisterRequest request, long dueNanos, boolean measured) {
-        InstanceNames.Name name = name(number);
-        int node = (int) (number % client.nodes().size());
-        LatencyHistogram acknowledged = client.nodes().get(node).isLeader() ? byLeader : byFollower;
-        inFlight.enter();
-        long sent = System.nanoTime();
-        recordIfMeasured(sendDelay, sent - dueNanos, measured);
-        joined.expect(name.id(), sent, measured);
-        client.register(
-                node,
-                request,
-                () -> {
-                    recordIfMeasured(acknowledged, System.nanoTime() - sent, measured);
-                    read(name, sent, measured);
-                },
-                reason -> {
-                    joined.forget(name.id());
-                    onCallFailure(reason);
-                });
-        if (number % plan.pollEvery() == 0) {
+    private CompletableFuture<?> register(InstanceNames.Name name, RegisterRequest request, long sent) {
+        int node = (int) (name.number() % client.nodes().size());
+        joined.expect(name.id(), sent, name.number() >= plan.warmUpCalls());
+        List<CompletableFuture<?>> calls = new ArrayList<>();
+        calls.add(joined.forgetIfFailed(name.id(), client.register(node, request))
+                .thenCompose(acknowledged -> {
+                    recordSince(client.nodes().get(node).isLeader() ? byLeader : byFollower, sent, name);
+                    return followers.isEmpty() ? CompletableFuture.allOf() : read(name, sent);
+                }));
+        if (name.number() % plan.pollEvery() == 0) {
             for (int i = 0; i < followers.size(); i++) {
-                inFlight.enter();
-                pollLocally(i, name, sent, measured);
+                calls.add(pollLocally(i, name, sent));
             }
         }
+        return CompletableFuture.allOf(calls.stream().map(errors::track).toArray(CompletableFuture<?>[]::new));
     }
 
-    private void read(InstanceNames.Name name, long sentNanos, boolean measured) {
-        if (followers.isEmpty()) {
-            inFlight.exit();
-            return;
-        }
+    private CompletableFuture<Void> read(InstanceNames.Name name, long sentNanos) {
         int follower = followers.get((int) (name.number() % followers.size()));
         long start = System.nanoTime();
-        client.lookUp(
-                follower,
-                name,
-                Consistency.CONSISTENCY_LINEARIZABLE,
-                found -> {
-                    long now = System.nanoTime();
-                    recordIfMeasured(read, now - sentNanos, measured);
-                    recordIfMeasured(readAlone, now - start, measured);
+        return client.lookUp(follower, name, Consistency.CONSISTENCY_LINEARIZABLE)
+                .thenAccept(found -> {
+                    recordSince(read, sentNanos, name);
+                    recordSince(readAlone, start, name);
                     if (!found) {
                         errors.addViolation(
                                 "Linearizable",
                                 "a read on " + client.nodes().get(follower).id() + " was begun when " + name.id()
                                         + " was acknowledged, and did not show it");
                     }
-                    inFlight.exit();
-                },
-                this::onCallFailure);
+                });
     }
 
     /** Polls a follower with local reads until it returns the instance or the timeout expires. */
-    private void pollLocally(int follower, InstanceNames.Name name, long sentNanos, boolean measured) {
-        client.lookUp(
-                followers.get(follower),
-                name,
-                Consistency.CONSISTENCY_LOCAL,
-                found -> {
-                    long nanos = System.nanoTime() - sentNanos;
+    private CompletableFuture<Boolean> pollLocally(int follower, InstanceNames.Name name, long sentNanos) {
+        return client.lookUp(followers.get(follower), name, Consistency.CONSISTENCY_LOCAL)
+                .thenCompose(found -> {
+                    CompletableFuture<Boolean> result = CompletableFuture.completedFuture(found);
                     if (found) {
-                        recordIfMeasured(local.get(follower), nanos, measured);
-                        inFlight.exit();
-                    } else if (nanos > POLL_TIMEOUT_NANOS) {
-                        onCallFailure("NOT_SHOWN_BY_LOCAL_READS");
+                        recordSince(local.get(follower), sentNanos, name);
+                    } else if (System.nanoTime() - sentNanos > POLL_TIMEOUT_NANOS) {
+                        errors.addFailure("NOT_SHOWN_BY_LOCAL_READS");
                     } else {
-                        var unused = timer.schedule(
-                                () -> pollLocally(follower, name, sentNanos, measured),
-                                POLL_MICROS,
-                                TimeUnit.MICROSECONDS);
+                        return result.thenComposeAsync(missing -> pollLocally(follower, name, sentNanos), NEXT_POLL);
                     }
-                },
-                this::onCallFailure);
+                    return result;
+                });
     }
 
-    private static void recordIfMeasured(LatencyHistogram latency, long nanos, boolean measured) {
-        if (measured) {
-            latency.record(nanos);
+    /** Records the time since {@code startNanos}, unless the instance belongs to the warm-up. */
+    private void recordSince(LatencyHistogram latency, long startNanos, InstanceNames.Name name) {
+        if (name.number() >= plan.warmUpCalls()) {
+            latency.record(System.nanoTime() - startNanos);
         }
-    }
-
-    private void onCallFailure(String reason) {
-        errors.addFailure(reason);
-        inFlight.exit();
     }
 
     /** Returns all histograms of this phase, including the given ones of the watches, roughly in the order of the events. */

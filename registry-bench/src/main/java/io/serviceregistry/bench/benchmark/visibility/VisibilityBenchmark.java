@@ -3,19 +3,15 @@ package io.serviceregistry.bench.benchmark.visibility;
 import io.serviceregistry.bench.cluster.ClusterRoles;
 import io.serviceregistry.bench.cluster.ClusterRoles.Node;
 import io.serviceregistry.bench.report.LatencyHistogram;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.locks.LockSupport;
 
 /** Runs the registration and expiry phases against a running cluster, in a new namespace, with a watch open on every node. */
 final class VisibilityBenchmark {
     /** Maximum wait for the last watch events. Allows for an election and the following lease grace period on a busy machine. */
     private static final Duration EVENT_TIMEOUT = Duration.ofSeconds(30);
-
-    private static final long POLL_NANOS = 10_000_000;
 
     private VisibilityBenchmark() {}
 
@@ -29,14 +25,17 @@ final class VisibilityBenchmark {
         List<LatencyHistogram> expiryLatencies = histogramPerNode(nodes, "lapse told by a watch on ");
         WatchEventTracker joined = new WatchEventTracker("joined", joinLatencies, errors);
         WatchEventTracker left = new WatchEventTracker("left", expiryLatencies, errors);
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+
         try (EchoBaseline echo = new EchoBaseline();
                 NamespaceClient client = new NamespaceClient(nodes, namespace);
                 NodeWatches watches = new NodeWatches(nodes, namespace, joined, left)) {
-            RegistrationPhase registrations = new RegistrationPhase(client, plan, joined, errors, timer);
+            RegistrationPhase registrations = new RegistrationPhase(client, plan, joined, errors);
             registrations.run(echo);
             new ExpiryPhase(client, plan, left, errors).run();
-            awaitEvents(joined, left, watches);
+            Polling.until(
+                    EVENT_TIMEOUT,
+                    () -> (joined.allReceived() && left.allReceived())
+                            || !watches.closeReasons().isEmpty());
             reportMissingEvents(nodes, joined, watches.closeReasons(), errors);
             reportMissingEvents(nodes, left, watches.closeReasons(), errors);
             return new VisibilityReport(
@@ -47,8 +46,6 @@ final class VisibilityBenchmark {
                     errors.violations(),
                     errors.failures(),
                     ClusterRoles.await(addresses).equals(roles));
-        } finally {
-            timer.shutdownNow();
         }
     }
 
@@ -57,15 +54,6 @@ final class VisibilityBenchmark {
                 .map(node ->
                         new LatencyHistogram(prefix + node.id() + (node.isLeader() ? ", which leads" : ", a follower")))
                 .toList();
-    }
-
-    private static void awaitEvents(WatchEventTracker joined, WatchEventTracker left, NodeWatches watches) {
-        long deadline = System.nanoTime() + EVENT_TIMEOUT.toNanos();
-        while (!(joined.allReceived() && left.allReceived())
-                && watches.closeReasons().isEmpty()
-                && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 
     /** Reports each event that a watch did not receive: as a violation if the watch is still open, and as a failure if it was closed. */

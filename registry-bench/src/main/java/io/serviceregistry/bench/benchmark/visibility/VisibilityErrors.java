@@ -1,10 +1,12 @@
 package io.serviceregistry.bench.benchmark.visibility;
 
 import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.load.FailureReasons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Collects the guarantee violations and failed calls of a visibility benchmark. A failed call is not a violation, but its samples are
@@ -27,6 +29,15 @@ final class VisibilityErrors {
     /** Records a failed call, or a change whose outcome cannot be determined. */
     synchronized void addFailure(String reason) {
         failures.merge(reason, 1L, Long::sum);
+    }
+
+    /** Records the failure of a call, if it fails. */
+    CompletableFuture<?> track(CompletableFuture<?> call) {
+        return call.whenComplete((response, failure) -> {
+            if (failure != null) {
+                addFailure(FailureReasons.reason(failure));
+            }
+        });
     }
 
     synchronized List<Violation> violations() {

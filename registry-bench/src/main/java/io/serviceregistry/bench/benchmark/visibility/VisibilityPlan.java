@@ -11,6 +11,9 @@ import io.serviceregistry.bench.load.LoadPhases;
  * @param expiries the number of measured lease expiries, which follow a quarter as many for warm-up
  */
 record VisibilityPlan(double callsPerSecond, LoadPhases phases, int pollEvery, int expiries) {
+    /** The maximum number of calls in flight; enough that none waits for another. */
+    static final int CALLERS = 10_000;
+
     VisibilityPlan {
         if (!(callsPerSecond > 0) || pollEvery < 1 || expiries < 0) {
             throw new IllegalArgumentException("callsPerSecond, pollEvery, lapses: " + callsPerSecond + ", " + pollEvery

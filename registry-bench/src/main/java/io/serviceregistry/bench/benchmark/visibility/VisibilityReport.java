@@ -43,8 +43,7 @@ record VisibilityReport(
         if (!expiries.isEmpty()) {
             text.append('\n').append(table("from the end of the lease", expiries));
         }
-        failures.forEach((reason, count) ->
-                text.append("  ").append(count).append(" x ").append(reason).append('\n'));
+        text.append(ResultTable.formatFailures(failures));
         if (!rolesStayed) {
             text.append("the leader changed during the run, so the roles shown above are out of date\n");
         }
@@ -59,10 +58,10 @@ record VisibilityReport(
             boolean none = row.count() == 0;
             table.row(
                     row.name(),
-                    Long.toString(row.count()),
-                    ResultTable.formatNumber(none ? Double.NaN : row.p50Millis()),
-                    ResultTable.formatNumber(none ? Double.NaN : row.p99Millis()),
-                    ResultTable.formatNumber(none ? Double.NaN : row.maxMillis()));
+                    row.count(),
+                    none ? Double.NaN : row.p50Millis(),
+                    none ? Double.NaN : row.p99Millis(),
+                    none ? Double.NaN : row.maxMillis());
         }
         return table.toString();
     }

@@ -1,10 +1,11 @@
 package io.serviceregistry.bench.benchmark.visibility;
 
 import io.serviceregistry.bench.report.LatencyHistogram;
-import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Tracks one kind of event that every watch must receive exactly once per instance, and records its latency on each watch. Timestamps are
@@ -20,7 +21,7 @@ final class WatchEventTracker {
     private final Map<String, Expected> expected = new HashMap<>(); // Guarded by this, including its values.
 
     /** An expected event: the earliest time at which it may occur, and which watches have received it. */
-    private record Expected(long causeNanos, boolean measured, boolean[] onEvent) {}
+    private record Expected(long causeNanos, boolean measured, BitSet received) {}
 
     /**
      * Creates a tracker with no expected events.
@@ -41,12 +42,21 @@ final class WatchEventTracker {
      * @param measured false during the warm-up, when the event is still required but its latency is not recorded
      */
     synchronized void expect(String instanceId, long causeNanos, boolean measured) {
-        expected.put(instanceId, new Expected(causeNanos, measured, new boolean[watches.size()]));
+        expected.put(instanceId, new Expected(causeNanos, measured, new BitSet()));
     }
 
     /** Stops expecting an event for an instance, because its call failed and the outcome is unknown. */
     synchronized void forget(String instanceId) {
         expected.remove(instanceId);
+    }
+
+    /** {@linkplain #forget Forgets} an instance if its call fails. */
+    CompletableFuture<?> forgetIfFailed(String instanceId, CompletableFuture<?> call) {
+        return call.whenComplete((response, failure) -> {
+            if (failure != null) {
+                forget(instanceId);
+            }
+        });
     }
 
     /** Records that a watch received the event for an instance. Ignores instances for which no event is expected. */
@@ -55,11 +65,11 @@ final class WatchEventTracker {
         if (change == null) {
             return;
         }
-        if (change.onEvent[watch]) {
+        if (change.received.get(watch)) {
             errors.addViolation("Unique", "watch " + watch + " was told twice that " + instanceId + ' ' + this.change);
             return;
         }
-        change.onEvent[watch] = true;
+        change.received.set(watch);
         long nanos = atNanos - change.causeNanos;
         if (nanos < -ROUNDING_NANOS) {
             errors.addViolation(
@@ -73,26 +83,15 @@ final class WatchEventTracker {
 
     /** Returns true if every watch has received every expected event. */
     synchronized boolean allReceived() {
-        return expected.values().stream().allMatch(WatchEventTracker::allReceived);
-    }
-
-    private static boolean allReceived(Expected change) {
-        for (boolean onEvent : change.onEvent) {
-            if (!onEvent) {
-                return false;
-            }
-        }
-        return true;
+        return expected.values().stream().allMatch(each -> each.received.cardinality() == watches.size());
     }
 
     /** Returns the sorted ids of the instances whose event the watch has not received. */
     synchronized List<String> missing(int watch) {
-        List<String> missing = new ArrayList<>();
-        expected.forEach((instanceId, change) -> {
-            if (!change.onEvent[watch]) {
-                missing.add(instanceId);
-            }
-        });
-        return missing.stream().sorted().toList();
+        return expected.entrySet().stream()
+                .filter(each -> !each.getValue().received.get(watch))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 }

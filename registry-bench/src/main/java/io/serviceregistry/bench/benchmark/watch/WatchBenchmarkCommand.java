@@ -1,70 +1,58 @@
 package io.serviceregistry.bench.benchmark.watch;
 
 import io.grpc.ManagedChannel;
+import io.serviceregistry.bench.benchmark.BenchmarkCommand;
+import io.serviceregistry.bench.cluster.ClusterRoles;
 import io.serviceregistry.bench.cluster.Jcmd;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.RunDirectory;
 import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.bench.report.ResultTable;
-import io.serviceregistry.bench.report.RunEnvironment;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.ServiceQuery;
 import io.serviceregistry.proto.v1.WatchRequest;
-import io.serviceregistry.testkit.NodeJvmCommand;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code registry-bench watch}: measures the cost of many watches on one node, and how soon all of them receive a change. */
 @Command(
         name = "watch",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = {
             "Starts three nodes, opens many watches of one service on one of them, and repeatedly"
                     + " updates an instance.",
             "The writer, watches and nodes share the machine. Latency is measured from the start of"
                     + " the update call."
         })
-public final class WatchBenchmarkCommand implements Callable<Integer> {
+public final class WatchBenchmarkCommand extends BenchmarkCommand {
     private static final String SERVICE = "watched";
     /** Watches per connection; half of a node's limit of 1,000 streams per connection. */
     private static final int WATCHES_PER_CONNECTION = 500;
 
     private static final Duration CALL_DEADLINE = Duration.ofSeconds(60);
 
-    @Option(
-            names = "--watches",
-            defaultValue = "1000",
-            description = "Number of watches, all on one node (${DEFAULT-VALUE}).")
-    private int watches;
+    @Option(names = "--watches", description = "Number of watches, all on one node.")
+    private int watches = 1_000;
 
-    @Option(
-            names = "--instances",
-            defaultValue = "2000",
-            description = "Instances of the watched service (${DEFAULT-VALUE}).")
-    private int instances;
+    @Option(names = "--instances", description = "Instances of the watched service.")
+    private int instances = 2_000;
 
-    @Option(names = "--changes", defaultValue = "200", description = "Number of measured updates (${DEFAULT-VALUE}).")
-    private int changes;
+    @Option(names = "--changes", description = "Number of measured updates.")
+    private int changes = 200;
 
-    @Option(names = "--warm-up", defaultValue = "200", description = "Number of warm-up updates (${DEFAULT-VALUE}).")
-    private int warmUp;
+    @Option(names = "--warm-up", description = "Number of warm-up updates.")
+    private int warmUp = 200;
 
     @Option(names = "--leader", description = "Open the watches on the leader instead of a follower.")
     private boolean leader;
@@ -72,66 +60,44 @@ public final class WatchBenchmarkCommand implements Callable<Integer> {
     /** Number of updates made so far. Makes each update unique, because an update that repeats the current value produces no event. */
     private int changeCount;
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     public Integer call() {
-        var checkout = RunDirectory.checkout();
-        RunDirectory run = RunDirectory.create(RunDirectory.inTarget(checkout));
-        PrintWriter out = spec.commandLine().getOut();
-        out.print(RunEnvironment.ofMachine(checkout, run.path()).text());
-        NodeJvmCommand java =
-                NodeJvmCommand.ofCheckout(checkout).withFlags(List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC"));
+        print(environment().text());
         // The idle watches may not have been closed yet when the measured watches are opened.
         String settings = "watch: {max-watches: " + Math.min(1_000_000, 3L * watches + 1) + "}\n";
-        try (RegistryCluster cluster = new RegistryCluster(3, run.path().resolve("registry"), java, settings);
-                RegistryClient client = RegistryClient.builder()
-                        .addresses(cluster.addresses())
-                        .callDeadline(CALL_DEADLINE)
-                        .build()) {
-            cluster.start();
-            String leaderId = client.discover(ServiceQuery.of("none")).header().leaderId();
-            String node = cluster.ids().stream()
-                    .filter(id -> id.equals(leaderId) == leader)
+        RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), settings);
+        return runOn(cluster, () -> {
+            String id = ClusterRoles.await(cluster.addresses()).nodes().stream()
+                    .filter(each -> each.isLeader() == leader)
                     .findFirst()
-                    .orElseThrow();
-            out.printf("%d watches on %s, %s%n", watches, node, leader ? "the leader" : "a follower");
-            out.flush();
-            register(client);
-            Jcmd jcmd = new Jcmd(java.javaHome(), cluster.process(node).pid());
-            ResultTable table = new ResultTable("measure", "unit", "figure");
-            List<ManagedChannel> channels = channels(cluster.address(node));
-            try {
-                measureIdle(table, channels, jcmd);
-                measureFanOut(table, channels, client, cluster.process(node).pid());
+                    .orElseThrow()
+                    .id();
+            println("%d watches on %s, %s".formatted(watches, id, leader ? "the leader" : "a follower"));
+            ResultTable table = ResultTable.ofMeasurements();
+            List<ManagedChannel> channels = channels(cluster.address(id));
+            try (RegistryClient client =
+                    cluster.client().callDeadline(CALL_DEADLINE).build()) {
+                LoadDriver.preload(LoadCaller.copies(256, call -> register(client, call.number())), instances);
+                measureIdle(table, channels, cluster.jcmd(id));
+                measureFanOut(table, channels, client, cluster.process(id).pid());
                 table.row(
                         "heap in use after a collection",
                         "MiB",
-                        ResultTable.formatNumber(jcmd.heapBytesInUse() / 1048576.0));
+                        cluster.jcmd(id).heapBytesInUse() / 1048576.0);
             } finally {
                 channels.forEach(ManagedChannel::shutdownNow);
             }
-            out.print(table);
-            out.flush();
-        }
-        run.delete(run.path().resolve("registry"));
-        return 0;
+            print(table);
+            return true;
+        });
     }
 
-    private void register(RegistryClient client) {
-        List<CompletableFuture<?>> all = new ArrayList<>();
-        for (int i = 0; i < instances; i++) {
-            all.add(client.async()
-                    .register(InstanceSpec.of(SERVICE, "i-%05d".formatted(i), "http://10.0.0.7:" + (1_024 + i % 60_000))
-                            .withMetadata(Map.of("version", "1.27.3", "commit", "0f3c9a1e"))
-                            .withLease(LeasePolicy.withoutTtl())));
-            if (all.size() == 256) {
-                CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).join();
-                all.clear();
-            }
-        }
-        CompletableFuture.allOf(all.toArray(CompletableFuture[]::new)).join();
+    private static CompletableFuture<?> register(RegistryClient client, long number) {
+        InstanceSpec instance = InstanceSpec.of(
+                        SERVICE, "i-%05d".formatted(number), "http://10.0.0.7:" + (1_024 + number % 60_000))
+                .withMetadata(Map.of("version", "1.27.3", "commit", "0f3c9a1e"))
+                .withLease(LeasePolicy.withoutTtl());
+        return client.async().register(instance);
     }
 
     private List<ManagedChannel> channels(String address) {
@@ -147,9 +113,9 @@ public final class WatchBenchmarkCommand implements Callable<Integer> {
         WatchRequest nothing = WatchRequest.newBuilder().addServices("nothing").build();
         try (WatchFanOut warm = new WatchFanOut(channels, nothing, channels.size())) {
             long before = jcmd.heapBytesInUse();
-            try (WatchFanOut measureIdle = new WatchFanOut(channels, nothing, watches)) {
+            try (WatchFanOut idle = new WatchFanOut(channels, nothing, watches)) {
                 long bytes = jcmd.heapBytesInUse() - before;
-                table.row("heap of an idle watch", "KiB", ResultTable.formatNumber(bytes / 1024.0 / watches));
+                table.row("heap of an idle watch", "KiB", bytes / 1024.0 / watches);
             }
         }
     }
@@ -158,10 +124,7 @@ public final class WatchBenchmarkCommand implements Callable<Integer> {
         WatchRequest request = WatchRequest.newBuilder().addServices(SERVICE).build();
         long openedNanos = System.nanoTime();
         try (WatchFanOut all = new WatchFanOut(channels, request, watches)) {
-            table.row(
-                    "all snapshots of " + instances + " instances",
-                    "s",
-                    ResultTable.formatNumber((System.nanoTime() - openedNanos) / 1e9));
+            table.row("all snapshots of " + instances + " instances", "s", (System.nanoTime() - openedNanos) / 1e9);
             for (int i = 0; i < warmUp; i++) {
                 change(all, client);
             }
@@ -181,8 +144,8 @@ public final class WatchBenchmarkCommand implements Callable<Integer> {
             long cpu = ProcessCpu.micros(pid) - cpuBefore;
             List.of(acknowledged, first, median, last).forEach(latency -> latency.addTo(table));
             double bytes = (all.bytes() - bytesBefore) / (double) changes / watches;
-            table.row("bytes to each watch for a change", "B", ResultTable.formatNumber(bytes));
-            table.row("CPU of the node for a change", "ms", ResultTable.formatNumber(cpu / 1e3 / changes));
+            table.row("bytes to each watch for a change", "B", bytes);
+            table.row("CPU of the node for a change", "ms", cpu / 1e3 / changes);
         }
     }
 
@@ -205,10 +168,10 @@ public final class WatchBenchmarkCommand implements Callable<Integer> {
                 InstanceUpdate.of(key).withMetadata(Map.of("version", "2." + number, "commit", "0f3c9a1e"));
         long[] acknowledged = new long[1];
         long called = System.nanoTime();
-        long[] measureFanOut = all.change(() -> {
+        long[] arrivals = all.change(() -> {
             var unused = client.update(update);
             acknowledged[0] = System.nanoTime();
         });
-        return new Change(called, acknowledged[0], measureFanOut);
+        return new Change(called, acknowledged[0], arrivals);
     }
 }

@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.robustness.harness;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
@@ -10,6 +9,7 @@ import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
 import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
 import io.serviceregistry.bench.robustness.workload.LogFiller;
+import io.serviceregistry.testkit.Polling;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,8 +33,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
      */
     private static final Duration CONNECTION_AGE = Duration.ofSeconds(15);
 
-    private final ScheduledExecutorService renewer =
-            Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("certificates"));
+    private final ScheduledExecutorService renewer = BackgroundThreads.timer("certificates");
     private final RobustnessPlan plan;
     private final FaultEnvironment environment;
     private final Set<String> faulty = ConcurrentHashMap.newKeySet();

@@ -1,7 +1,6 @@
 package io.serviceregistry.bench.robustness.harness;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
@@ -9,6 +8,7 @@ import io.serviceregistry.bench.robustness.workload.LateRenewingClients;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +34,7 @@ public final class FaultWorkload implements AutoCloseable {
     private final RobustnessPlan plan;
     private final RegistryCluster cluster;
     private final ExecutorService callbacks = Executors.newFixedThreadPool(3, BackgroundThreads.named("answers"));
-    private final ScheduledExecutorService renewalTimer =
-            Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("hold"));
+    private final ScheduledExecutorService renewalTimer = BackgroundThreads.timer("hold");
     private final List<SingleNodeClient> connections = new ArrayList<>();
     private final AutoRenewedInstances autoRenewed;
     private final LateRenewingClients lateRenewed;

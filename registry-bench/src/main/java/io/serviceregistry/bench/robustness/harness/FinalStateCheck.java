@@ -2,10 +2,10 @@ package io.serviceregistry.bench.robustness.harness;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
 import io.serviceregistry.bench.cluster.ClusterCertificates;
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.robustness.workload.LateRenewingClients;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
+import io.serviceregistry.testkit.Polling;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,11 +1,11 @@
 package io.serviceregistry.bench.robustness.harness;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
 import io.serviceregistry.bench.robustness.checker.DigestChecker;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
+import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;

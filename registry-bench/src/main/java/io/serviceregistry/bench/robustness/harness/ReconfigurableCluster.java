@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.robustness.harness;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.client.Member;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.robustness.harness;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
@@ -19,6 +18,8 @@ import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.bench.robustness.workload.TokenRevocationWorkload;
 import io.serviceregistry.proto.v1.InstanceFilter;
 import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.testkit.Polling;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -70,10 +71,8 @@ public final class RecordedWorkload implements AutoCloseable {
     private final Map<String, ConcurrentReaders> readers = new LinkedHashMap<>();
     private final List<ResumingWatcher> watchers = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(BackgroundThreads.named("client"));
-    private final ScheduledExecutorService readTimer =
-            Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("read"));
-    private final ScheduledExecutorService watchTimer =
-            Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("watch"));
+    private final ScheduledExecutorService readTimer = BackgroundThreads.timer("read");
+    private final ScheduledExecutorService watchTimer = BackgroundThreads.timer("watch");
     private boolean largeWritersStarted;
     private volatile boolean writesLargeEntries;
     private volatile boolean suspended;
@@ -302,10 +301,6 @@ public final class RecordedWorkload implements AutoCloseable {
         watchers.forEach(ResumingWatcher::stop);
         readTimer.shutdownNow();
         watchTimer.shutdownNow();
-        try {
-            history.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> history.close());
     }
 }

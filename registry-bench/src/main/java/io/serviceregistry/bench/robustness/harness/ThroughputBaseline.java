@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.robustness.harness;
 
-import io.serviceregistry.bench.cluster.Polling;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 
 /** The workload's write throughput on a healthy cluster. The cluster must regain a fraction of it before the next fault is injected. */

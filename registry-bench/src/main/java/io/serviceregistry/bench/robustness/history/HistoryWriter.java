@@ -5,11 +5,11 @@ import io.serviceregistry.bench.history.proto.HistoryRecord;
 import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.WatchPiece;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -66,11 +66,7 @@ public final class HistoryWriter implements Closeable {
             if (closed) {
                 return;
             }
-            try {
-                built.writeDelimitedTo(out);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            Unchecked.run(() -> built.writeDelimitedTo(out));
         }
     }
 

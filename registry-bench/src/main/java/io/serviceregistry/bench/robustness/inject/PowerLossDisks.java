@@ -4,6 +4,7 @@ import io.serviceregistry.bench.cluster.DirectoryTree;
 import io.serviceregistry.bench.robustness.storage.UnsyncedWrites;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.SystemCommand;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -161,11 +162,7 @@ public final class PowerLossDisks implements AutoCloseable {
     }
 
     private void mount(Path point, String command) {
-        try {
-            Files.createDirectories(point);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.createDirectories(point));
         SystemCommand.run(command + point);
         mounted.add(point);
     }

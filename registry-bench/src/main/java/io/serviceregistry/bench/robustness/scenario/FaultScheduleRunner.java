@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.robustness.harness.ClusterUnderLoad;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
@@ -14,6 +13,7 @@ import io.serviceregistry.bench.robustness.inject.InjectedFault;
 import io.serviceregistry.bench.robustness.inject.ProcessFaults;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.bench.robustness.workload.HistoryRecorder;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

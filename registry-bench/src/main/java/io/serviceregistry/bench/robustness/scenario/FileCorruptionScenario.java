@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.robustness.harness.ClusterUnderLoad;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.RecordedWorkload;
@@ -8,6 +7,7 @@ import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
 import io.serviceregistry.bench.robustness.harness.RobustnessReport;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.bench.robustness.storage.FileCorruptor;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

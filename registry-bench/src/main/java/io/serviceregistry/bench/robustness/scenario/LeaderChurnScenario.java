@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.robustness.harness.ClusterUnderLoad;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
@@ -11,6 +10,7 @@ import io.serviceregistry.bench.robustness.harness.ScenarioHarness;
 import io.serviceregistry.bench.robustness.workload.AbandonedInstances;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
@@ -8,6 +7,7 @@ import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
 import io.serviceregistry.bench.robustness.harness.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.ScenarioHarness;
 import io.serviceregistry.bench.robustness.workload.AckGapWriter;
+import io.serviceregistry.testkit.Polling;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
@@ -13,6 +12,7 @@ import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.robustness.harness.ReconfigurableCluster;
@@ -12,6 +11,7 @@ import io.serviceregistry.bench.robustness.workload.DefaultClientWorkload;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.testkit.Polling;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.robustness.harness.ClusterUnderLoad;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.RecordedWorkload;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
 import io.serviceregistry.bench.robustness.harness.RobustnessReport;
 import io.serviceregistry.bench.robustness.inject.PowerCuts;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;

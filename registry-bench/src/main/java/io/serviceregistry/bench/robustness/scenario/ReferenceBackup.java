@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.robustness.checker.DigestChecker;
 import io.serviceregistry.bench.robustness.workload.RevisionHistoryWatch;
 import io.serviceregistry.client.BackupProgress;
@@ -9,6 +8,7 @@ import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.testkit.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -78,7 +77,7 @@ final class StorageFaultRunner {
     }
 
     private RobustnessReport runArchived(int count, Faults faults) {
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(BackgroundThreads.named("archive"));
+        ScheduledExecutorService timer = BackgroundThreads.timer("archive");
         try (CommittedLogArchive archive = new CommittedLogArchive(
                 cluster.workload().recorded().directory().resolve(CheckHistoryCommand.ARCHIVE_FILE))) {
             // If a copy fails, the archive ends there, and the checkers report the gap.

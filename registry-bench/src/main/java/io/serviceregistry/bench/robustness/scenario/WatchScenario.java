@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.robustness.checker.ExpectedEvents;
 import io.serviceregistry.bench.robustness.checker.WatchChecker;
@@ -22,6 +21,7 @@ import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.WatchEvent;
 import io.serviceregistry.proto.v1.WatchRequest;
+import io.serviceregistry.testkit.Polling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,13 +1,12 @@
 package io.serviceregistry.bench.robustness.workload;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.cluster.Violation;
-import java.io.UncheckedIOException;
+import io.serviceregistry.bench.load.HttpClientConnection.Response;
+import io.serviceregistry.testkit.Polling;
+import io.serviceregistry.testkit.Unchecked;
 import java.net.URLEncoder;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +41,7 @@ public final class ConcurrentHttpWriters implements Runnable {
     }
 
     private interface Writer {
-        CompletableFuture<Optional<HttpResponse<String>>> store(String marker);
+        CompletableFuture<Optional<Response>> store(String marker);
     }
 
     private final RandomNodeHttpClient http;
@@ -89,6 +88,7 @@ public final class ConcurrentHttpWriters implements Runnable {
                 Polling.sleep(PAUSE);
             }
         }
+        http.close();
     }
 
     /** Registers an instance and returns a writer for it; empty if the registration was not acknowledged. */
@@ -139,8 +139,8 @@ public final class ConcurrentHttpWriters implements Runnable {
         return http.send("POST", instances(service), registration)
                 .join()
                 .flatMap(registered -> http.send("GET", instance, "").join())
-                .flatMap(response -> response.headers().firstValue("ETag"))
-                .map(tag -> marker -> http.send("PATCH", instance, update.formatted(marker), "If-Match", tag));
+                .flatMap(response -> Optional.ofNullable(response.headers().get("ETag")))
+                .map(tag -> marker -> http.send("PATCH", instance, update.formatted(marker), Map.of("If-Match", tag)));
     }
 
     private void race(Api api, String service, Writer writer) {
@@ -173,16 +173,12 @@ public final class ConcurrentHttpWriters implements Runnable {
 
     /** Returns the body of a successful GET. After a failure it pauses and returns empty. */
     private Optional<JsonNode> read(String path) {
-        Optional<HttpResponse<String>> response = http.send("GET", path, "").join();
+        Optional<Response> response = http.send("GET", path, "").join();
         if (response.isEmpty()) {
             Polling.sleep(PAUSE);
             return Optional.empty();
         }
-        try {
-            return Optional.of(JSON.readTree(response.get().body()));
-        } catch (JsonProcessingException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Optional.of(Unchecked.get(() -> JSON.readTree(response.get().text())));
     }
 
     private static String instances(String service) {

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.workload;
 
 import io.serviceregistry.bench.history.proto.Operation;
+import io.serviceregistry.bench.load.FailureReasons;
 import io.serviceregistry.bench.robustness.history.HistoryWriter;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -83,7 +84,7 @@ public final class ConcurrentReaders {
                     if (failure == null) {
                         history.succeeded(operation, response.getHeader(), response);
                     } else {
-                        history.failed("read", SingleNodeClient.reasonOf(failure));
+                        history.failed("read", FailureReasons.reason(failure));
                     }
                 });
     }

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.workload;
 
 import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.load.FailureReasons;
 import io.serviceregistry.bench.robustness.checker.ClientLeaseChecker;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -217,7 +218,7 @@ public final class LateRenewingClients {
                         long nowNanos = System.nanoTime();
                         if (healthy
                                 && !faulty.contains(node.node())
-                                && (failure == null || SingleNodeClient.isFromNode(failure))) {
+                                && (failure == null || FailureReasons.isFromNode(failure))) {
                             checker.attempted(callNanos, nowNanos);
                         }
                         return failure == null

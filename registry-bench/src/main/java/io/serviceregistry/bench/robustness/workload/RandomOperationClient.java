@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.Outcome;
+import io.serviceregistry.bench.load.FailureReasons;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -327,14 +328,15 @@ public final class RandomOperationClient {
                 history.succeeded(operation, header.apply(response), response);
                 return response;
             } catch (CompletionException failure) {
-                String reason = SingleNodeClient.reasonOf(failure);
+                String reason = FailureReasons.reason(failure);
                 operation.setReason(reason);
-                if (isDefiniteRejection(reason, SingleNodeClient.detailsOf(failure), indeterminate)) {
-                    history.rejected(operation, SingleNodeClient.detailsOf(failure));
+                if (isDefiniteRejection(reason, FailureReasons.details(failure), indeterminate)) {
+                    history.rejected(operation, FailureReasons.details(failure));
                     return null;
                 }
                 history.failed(isWrite ? "write" : "read", reason);
-                indeterminate |= !isWrite || !SingleNodeClient.isNotApplied(failure);
+                indeterminate |= !isWrite
+                        || !"not_applied".equals(FailureReasons.details(failure).get("outcome"));
                 if (attempt == maxAttempts || stopping || random.nextInt(4) == 0) {
                     history.completed(operation.setOutcome(
                             indeterminate ? Outcome.OUTCOME_INDETERMINATE : Outcome.OUTCOME_NOT_APPLIED));

@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.workload;
 
+import io.serviceregistry.bench.load.FailureReasons;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceKey;
@@ -47,7 +48,7 @@ public final class RenewalLatencyProbe implements AutoCloseable {
                         System.nanoTime() - startNanos,
                         failure == null
                                 ? response.getRenewals(0).getStatus().toString()
-                                : SingleNodeClient.reasonOf(failure)));
+                                : FailureReasons.reason(failure)));
     }
 
     private synchronized void onCompleted(long nanos, String outcome) {

@@ -1,7 +1,5 @@
 package io.serviceregistry.bench.robustness.workload;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.rpc.ErrorInfo;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -10,11 +8,9 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.grpc.protobuf.StatusProto;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
 import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.bench.load.UnaryCalls;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -26,12 +22,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** A gRPC client for exactly one node, with its own connection and without retries or failover. Thread-safe. */
 public final class SingleNodeClient implements AutoCloseable {
@@ -70,23 +62,7 @@ public final class SingleNodeClient implements AutoCloseable {
 
     /** Makes a unary call. On failure, the future completes with a {@link StatusRuntimeException}. */
     public <Q, R> CompletableFuture<R> call(MethodDescriptor<Q, R> method, Q request, Duration deadline) {
-        CompletableFuture<R> response = new CompletableFuture<>();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
-        ClientCalls.asyncUnaryCall(newCall(method, options), request, new StreamObserver<R>() {
-            @Override
-            public void onNext(R value) {
-                response.complete(value);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                response.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        });
-        return response;
+        return UnaryCalls.start(newCall(method, CallOptions.DEFAULT.withDeadlineAfter(deadline)), request);
     }
 
     /** Creates a unary or streaming call. */
@@ -113,54 +89,6 @@ public final class SingleNodeClient implements AutoCloseable {
                             InstanceKey.of(service, instance.getSpec().getKey().getInstanceId()), instance));
         }
         return localInstances;
-    }
-
-    /** Returns true if the node reported that a failed write was not applied. Otherwise the write may take effect, now or later. */
-    static boolean isNotApplied(Throwable failure) {
-        return "not_applied".equals(detailsOf(failure).get("outcome"));
-    }
-
-    /** Returns the error reason that the node reported, or the gRPC status code if there is none. */
-    static String reasonOf(Throwable failure) {
-        return errorInfo(failure)
-                .map(ErrorInfo::getReason)
-                .orElseGet(() -> cause(failure) instanceof StatusRuntimeException status
-                        ? status.getStatus().getCode().toString()
-                        : String.valueOf(cause(failure)));
-    }
-
-    /** Returns the metadata that the node attached to an error, or an empty map if the error did not come from the node. */
-    static Map<String, String> detailsOf(Throwable failure) {
-        return errorInfo(failure).map(ErrorInfo::getMetadataMap).orElse(Map.of());
-    }
-
-    /** Returns true if the error came from the node itself, which proves that the node received the call. */
-    static boolean isFromNode(Throwable failure) {
-        return errorInfo(failure).isPresent();
-    }
-
-    private static Optional<ErrorInfo> errorInfo(Throwable failure) {
-        com.google.rpc.Status status = StatusProto.fromThrowable(cause(failure));
-        if (status == null) {
-            return Optional.empty();
-        }
-        return status.getDetailsList().stream()
-                .filter(detail -> detail.is(ErrorInfo.class))
-                .map(detail -> {
-                    try {
-                        return detail.unpack(ErrorInfo.class);
-                    } catch (InvalidProtocolBufferException e) {
-                        throw new IllegalStateException("a node sent error details that cannot be read", e);
-                    }
-                })
-                .findFirst();
-    }
-
-    private static Throwable cause(@Nullable Throwable failure) {
-        if (failure == null) {
-            throw new IllegalArgumentException("failure: null (expected: a failure)");
-        }
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     @Override

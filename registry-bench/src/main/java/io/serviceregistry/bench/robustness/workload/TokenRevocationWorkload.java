@@ -5,9 +5,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.bench.cluster.GeneratedToken;
-import io.serviceregistry.bench.cluster.Polling;
 import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.TokenUse.Kind;
+import io.serviceregistry.bench.load.FailureReasons;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.SampleInstance;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
@@ -20,6 +20,7 @@ import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +91,7 @@ public final class TokenRevocationWorkload implements Runnable {
                         .join();
                 return;
             } catch (CompletionException e) {
-                history.failed("operator", SingleNodeClient.reasonOf(e));
+                history.failed("operator", FailureReasons.reason(e));
                 Polling.sleep(PAUSE);
             }
         }

@@ -3,17 +3,19 @@ package io.serviceregistry.bench.benchmark.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.serviceregistry.bench.etcd.KVGrpc;
 import io.serviceregistry.bench.etcd.RangeRequest;
+import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.bench.load.InstancePreloader;
 import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
-import io.serviceregistry.bench.load.OpenLoopDriver;
 import io.serviceregistry.bench.load.Workload;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +40,7 @@ class ComparedSystemsClusterTest {
         assumeTrue(Files.isExecutable(EtcdCluster.DEBIAN_PROGRAM), "no etcd: Debian's package is etcd-server");
         try (EtcdCluster etcd = new EtcdCluster(directory, EtcdCluster.DEBIAN_PROGRAM)) {
             etcd.startAll();
-            assertThat(etcd.ids()).contains(new ClusterPoller(etcd).leader());
+            assertThat(etcd.ids()).contains(etcd.leader());
             try (LoadTarget target = etcd.target(1)) {
                 registrationsAreKeysWithLeases(etcd, target);
                 renewalsAndReadsSucceed(target);
@@ -85,9 +87,14 @@ class ComparedSystemsClusterTest {
     private static void registrationsAreKeysWithLeases(EtcdCluster etcd, LoadTarget target) {
         InstanceNames names = new InstanceNames("register");
         LoadResult result = hundredCalls(Workload.REGISTER.callers(target, size(8), names, new long[0]));
-        ManagedChannel channel = ClusterPoller.channel(etcd.addresses().get(0));
+        ManagedChannel channel =
+                GrpcChannels.builderFor(etcd.addresses().get(0)).build();
         try {
-            RangeRequest all = EtcdLoadTarget.all().setCountOnly(true).build();
+            RangeRequest all = RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("/registry/"))
+                    .setRangeEnd(ByteString.copyFromUtf8("/registry0"))
+                    .setCountOnly(true)
+                    .build();
             // On an overloaded machine a call may fail, and its outcome is then unknown.
             assertThat(KVGrpc.newBlockingStub(channel).range(all).getCount())
                     .isBetween(result.acknowledged(), result.acknowledged() + result.failures());
@@ -111,7 +118,7 @@ class ComparedSystemsClusterTest {
     }
 
     private static LoadResult hundredCalls(List<LoadCaller> callers) {
-        LoadResult result = OpenLoopDriver.run(callers, 400, SHORT);
+        LoadResult result = LoadDriver.run(callers, 400, SHORT);
         assertThat(result.calls()).isPositive().isBetween(80 - result.failures(), 80L);
         return result;
     }

@@ -9,8 +9,6 @@ import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -24,20 +22,20 @@ class FleetLoadsClusterTest {
         FleetParameters fleet =
                 new FleetParameters(20, 5, 1, LoadPhases.ofSeconds(0, 0.5)); // long enough for one change
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        ExecutorService threads = Executors.newCachedThreadPool();
+
         try (RegistryCluster node =
                 new RegistryCluster(1, directory, NodeJvmCommand.forTests(), CompatBenchmarkCommand.SETTINGS)) {
             node.withHttp().start();
             HttpEndpoints servers = HttpEndpoints.of(node, loops.next());
-            EurekaFleetLoad eureka = new EurekaFleetLoad(fleet, servers, threads);
+            EurekaFleetLoad eureka = new EurekaFleetLoad(fleet, servers);
             eureka.populate();
             assertThat(eureka.measure(true).failures()).isEmpty();
 
-            FleetResults consul = new ConsulFleetLoad(fleet, servers).measure(threads);
+            FleetResults consul = new ConsulFleetLoad(fleet, servers).measure();
             assertThat(consul.failures()).isEmpty();
             assertThat(consul.table().toString()).containsPattern("changes told +5.00");
         } finally {
-            threads.shutdownNow();
+
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).get();
         }
     }

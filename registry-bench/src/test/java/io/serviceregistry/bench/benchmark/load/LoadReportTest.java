@@ -1,6 +1,7 @@
-package io.serviceregistry.bench.load;
+package io.serviceregistry.bench.benchmark.load;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.node.testkit.ReleasedNames;
 import java.util.Map;
 import java.util.SortedSet;

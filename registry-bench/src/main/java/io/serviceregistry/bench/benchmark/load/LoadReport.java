@@ -1,42 +1,28 @@
-package io.serviceregistry.bench.load;
+package io.serviceregistry.bench.benchmark.load;
 
+import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.report.JsonResults;
 import io.serviceregistry.bench.report.ResultTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Formats the result of a load run as a text table or as JSON. */
-final class LoadReport {
-    private final String name;
-    private final LoadResult result;
-
-    LoadReport(String name, LoadResult result) {
-        this.name = name;
-        this.result = result;
-    }
-
+record LoadReport(String name, LoadResult result) {
     /** Returns a one-row table, followed by a line for each error reason. */
     String text() {
         ResultTable table =
                 new ResultTable("workload", "items/s", "calls/s", "p50 ms", "p90", "p99", "p99.9", "max", "errors");
         table.row(
                 name,
-                ResultTable.formatNumber(result.itemsPerSecond()),
-                ResultTable.formatNumber(result.calls() / result.seconds()),
-                ResultTable.formatNumber(result.percentileMillis(50)),
-                ResultTable.formatNumber(result.percentileMillis(90)),
-                ResultTable.formatNumber(result.percentileMillis(99)),
-                ResultTable.formatNumber(result.percentileMillis(99.9)),
-                ResultTable.formatNumber(result.maxMillis()),
-                Long.toString(result.failures()));
-        StringBuilder text = new StringBuilder(table.toString());
-        result.errors()
-                .forEach((reason, count) -> text.append("  ")
-                        .append(count)
-                        .append(" x ")
-                        .append(reason)
-                        .append('\n'));
-        return text.toString();
+                result.itemsPerSecond(),
+                result.calls() / result.seconds(),
+                result.percentileMillis(50),
+                result.percentileMillis(90),
+                result.percentileMillis(99),
+                result.percentileMillis(99.9),
+                result.maxMillis(),
+                result.failures());
+        return table + ResultTable.formatFailures(result.errors());
     }
 
     String json() {
