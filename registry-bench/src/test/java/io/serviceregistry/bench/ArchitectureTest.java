@@ -28,7 +28,13 @@ class ArchitectureTest {
             slices().matching("io.serviceregistry.bench.(**)").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule classNamesHaveNoVagueSuffix = noClasses()
+static final ArchRule benchmarksAndRobustnessTestsAreIndependent = slices().matching("io.serviceregistry.bench.(benchmark|robustness)..").should().notDependOnEachOther();
+
+@ArchTest
+static final ArchRule sharedPackagesUseNeither = noClasses().that().resideInAnyPackage("..bench.cluster..", "..bench.load..", "..bench.report..").should().dependOnClassesThat().resideInAnyPackage("..bench.benchmark..", "..bench.robustness..");
+
+@ArchTest
+static final ArchRule classNamesHaveNoVagueSuffix = noClasses()
             .should()
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
             .because("a class name should describe the class");
