@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * of a node.
  */
 final class SizeBenchmark {
-    /** Number of services whose first instance the write load updates round-robin. */
+    /** Maximum number of services whose first instance the write load updates round-robin. */
     private static final int WRITTEN_SERVICES = 10_000;
 
     /** Maximum number of updates in flight; enough that none waits for another during a stall. */
@@ -62,7 +62,7 @@ final class SizeBenchmark {
         for (String id : cluster.ids()) {
             row("heap of " + id + " after a collection", "MiB", cluster.jcmd(id).heapBytesInUse() / MEBI);
         }
-        snapshot(perSecond);
+        snapshot(perSecond, Math.min(WRITTEN_SERVICES, (instances - 1) / InstanceNames.PER_SERVICE + 1));
         List<String> followers =
                 cluster.ids().stream().filter(id -> !id.equals(leader())).toList();
         restart(followers.get(0));
@@ -103,13 +103,13 @@ final class SizeBenchmark {
         row("renewed", "/s", renewed.items() / seconds(start));
     }
 
-    private void snapshot(int perSecond) {
+    private void snapshot(int perSecond, int services) {
         progress.accept(
                 "sending %d updates per second until the leader has written its next snapshot".formatted(perSecond));
         InstanceNames names = new InstanceNames(PREFIX);
         Map<Long, Long> latencyByDueTime = new ConcurrentHashMap<>();
         List<LoadCaller> writers = LoadCaller.copies(WRITERS, call -> {
-            InstanceKey key = InstanceKey.of(names.service(call.number() % WRITTEN_SERVICES), "i-0");
+            InstanceKey key = InstanceKey.of(names.service(call.number() % services), "i-0");
             return client.async()
                     .update(InstanceUpdate.of(key).withWeight(1 + (int) (call.number() % 1_000)))
                     .thenRun(() -> latencyByDueTime.put(call.dueNanos(), System.nanoTime() - call.dueNanos()));

@@ -33,7 +33,8 @@ public final class SizeBenchmarkCommand extends BenchmarkCommand {
 
     @Override
     public Integer call() {
-        print(environment().text());
+        require(instances >= 1 && rate >= 1, "--instances and --rate must be 1 or more");
+print(environment().text());
         NodeJvmCommand java = node.withFlags(List.of(
                 "-Xms" + heap,
                 "-Xmx" + heap,
