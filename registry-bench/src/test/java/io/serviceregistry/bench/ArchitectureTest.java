@@ -28,13 +28,21 @@ class ArchitectureTest {
             slices().matching("io.serviceregistry.bench.(**)").should().beFreeOfCycles();
 
     @ArchTest
-static final ArchRule benchmarksAndRobustnessTestsAreIndependent = slices().matching("io.serviceregistry.bench.(benchmark|robustness)..").should().notDependOnEachOther();
+    static final ArchRule benchmarksAndRobustnessTestsAreIndependent = slices().matching(
+                    "io.serviceregistry.bench.(benchmark|robustness)..")
+            .should()
+            .notDependOnEachOther();
 
-@ArchTest
-static final ArchRule sharedPackagesUseNeither = noClasses().that().resideInAnyPackage("..bench.cluster..", "..bench.load..", "..bench.report..").should().dependOnClassesThat().resideInAnyPackage("..bench.benchmark..", "..bench.robustness..");
+    @ArchTest
+    static final ArchRule sharedPackagesUseNeither = noClasses()
+            .that()
+            .resideInAnyPackage("..bench.cluster..", "..bench.load..", "..bench.report..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("..bench.benchmark..", "..bench.robustness..");
 
-@ArchTest
-static final ArchRule classNamesHaveNoVagueSuffix = noClasses()
+    @ArchTest
+    static final ArchRule classNamesHaveNoVagueSuffix = noClasses()
             .should()
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl)")
             .because("a class name should describe the class");

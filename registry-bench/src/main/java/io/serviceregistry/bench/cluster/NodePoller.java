@@ -9,7 +9,6 @@ import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Retries a gRPC call to a starting server until it returns the expected response. */
@@ -22,18 +21,18 @@ public final class NodePoller {
     private NodePoller() {}
 
     static StatusResponse untilReady(String address, ClientCredentials credentials) {
-        AtomicReference<StatusResponse> status = new AtomicReference<>(StatusResponse.getDefaultInstance());
+        StatusResponse[] status = new StatusResponse[1];
         untilSuccess(address, credentials, INTERVAL, channel -> {
-            status.set(AdminServiceGrpc.newBlockingStub(channel)
+            status[0] = AdminServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(DEADLINE)
-                    .status(StatusRequest.getDefaultInstance()));
-            if (!status.get().getReady()) {
+                    .status(StatusRequest.getDefaultInstance());
+            if (!status[0].getReady()) {
                 throw io.grpc.Status.UNAVAILABLE
-                        .withDescription(status.toString())
+                        .withDescription(status[0].toString())
                         .asRuntimeException();
             }
         });
-        return status.get();
+        return status[0];
     }
 
     /**

@@ -1,33 +1,42 @@
 package io.serviceregistry.bench.benchmark;
 
-import picocli.CommandLine;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import io.serviceregistry.node.testkit.LongForm;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.serviceregistry.bench.Main;
-import org.junit.jupiter.api.condition.OS;
+import io.serviceregistry.node.testkit.LongForm;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import picocli.CommandLine;
 
 /** Runs benchmark commands with their smallest settings. */
 @LongForm
 @EnabledOnOs(OS.LINUX) // CPU usage is read from /proc.
 class BenchmarkCommandsClusterTest {
-@Test
-void profileRunsWithoutAWarmUp() { assertThat(run("profile --warm-up 0 --seconds 0.5 --callers 2")).contains("== n1, ", "== n3, "); }
+    @Test
+    void profileRunsWithoutAWarmUp() {
+        assertThat(run("profile --warm-up 0 --seconds 0.5 --callers 2")).contains("== n1, ", "== n3, ");
+    }
 
-@Test
-void sizeUpdatesOnlyTheServicesThatItRegistered() { assertThat(run("size --instances 25 --heap 256m --rate 20")).containsPattern("changes that failed: 0.00"); }
+    @Test
+    void sizeUpdatesOnlyTheServicesThatItRegistered() {
+        assertThat(run("size --instances 25 --heap 256m --rate 20")).containsPattern("changes that failed: 0.00");
+    }
 
-private static String run(String arguments) {
-StringWriter output = new StringWriter();
-System.setProperty("registry-bench.checkout", "..");
-try {
-int exitCode = new CommandLine(Main.class).setOut(new PrintWriter(output)).setErr(new PrintWriter(output)).execute(arguments.split(" "));
-assertThat(exitCode).as("%s", output).isZero();
-return output.toString();
-} finally { System.clearProperty("registry-bench.checkout"); }
-}
+    private static String run(String arguments) {
+        StringWriter output = new StringWriter();
+        System.setProperty("registry-bench.checkout", "..");
+        try {
+            int exitCode = new CommandLine(Main.class)
+                    .setOut(new PrintWriter(output))
+                    .setErr(new PrintWriter(output))
+                    .execute(arguments.split(" "));
+            assertThat(exitCode).as("%s", output).isZero();
+            return output.toString();
+        } finally {
+            System.clearProperty("registry-bench.checkout");
+        }
+    }
 }

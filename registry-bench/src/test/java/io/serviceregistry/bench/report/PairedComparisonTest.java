@@ -45,7 +45,8 @@ class PairedComparisonTest {
         PairedComparison rates = new PairedComparison(
                 "reads", "1/s", Direction.MORE, List.of(40_000., 10_000., 90_000.), List.of(10_000., 5_000., 30_000.));
 
-        assertThat(PairedComparison.table(List.of(rates), "registry", "etcd").toString()).isEqualTo("""
+        assertThat(PairedComparison.table(List.of(rates), "registry", "etcd").toString())
+                .isEqualTo("""
                 measure  unit  registry    etcd  ratio  from    to  pairs
                 reads     1/s    40,000  10,000   3.00  2.00  4.00      3
                 """);

@@ -47,7 +47,9 @@ public final class ProfileCommand extends BenchmarkCommand {
                     ClusterRoles.await(cluster.addresses()).nodes();
             try (LoadTarget target = new RegistryLoadTarget(cluster.addresses(), 2, Duration.ofHours(1), size.seed())) {
                 List<LoadCaller> callers = workload.prepare(target, size, new InstanceNames("profile"));
-                if (!phases.warmUp().isZero()) { LoadDriver.run(callers, LoadDriver.CLOSED_LOOP, new LoadPhases(Duration.ZERO, phases.warmUp())); }
+                if (!phases.warmUp().isZero()) {
+                    LoadDriver.run(callers, LoadDriver.CLOSED_LOOP, new LoadPhases(Duration.ZERO, phases.warmUp()));
+                }
                 cluster.ids().forEach(id -> cluster.jcmd(id).startRecording());
                 LoadResult result = LoadDriver.run(
                         callers, LoadDriver.CLOSED_LOOP, new LoadPhases(Duration.ofSeconds(1), phases.measure()));

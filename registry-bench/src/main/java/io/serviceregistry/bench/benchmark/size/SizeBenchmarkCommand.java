@@ -34,7 +34,7 @@ public final class SizeBenchmarkCommand extends BenchmarkCommand {
     @Override
     public Integer call() {
         require(instances >= 1 && rate >= 1, "--instances and --rate must be 1 or more");
-print(environment().text());
+        print(environment().text());
         NodeJvmCommand java = node.withFlags(List.of(
                 "-Xms" + heap,
                 "-Xmx" + heap,

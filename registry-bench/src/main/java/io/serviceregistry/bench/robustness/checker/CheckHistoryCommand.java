@@ -3,12 +3,10 @@ package io.serviceregistry.bench.robustness.checker;
 import io.serviceregistry.bench.robustness.history.ExportedLog;
 import io.serviceregistry.bench.robustness.history.StoredHistory;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -38,17 +36,15 @@ public final class CheckHistoryCommand implements Callable<Integer> {
     /** The name of the optional file that archives the log entries committed during a run. */
     public static final String ARCHIVE_FILE = "committed.archive";
 
-    private static final int MAX_PRINTED = 20;
-
     @Parameters(paramLabel = "FILE|DIR", description = "A history file, or a directory with a history and the logs.")
     private Path path = Path.of("");
 
     @Override
     public Integer call() {
-        PrintStream out = System.out;
+
         try {
-            HistoryChecker.Result result = check(path);
-            out.print(text(result));
+            RobustnessReport result = check(path);
+            System.out.print(result.text());
             return result.isClean() ? 0 : 1;
         } catch (IOException | IllegalArgumentException e) {
             System.err.println("registry-bench check: " + e.getMessage());
@@ -57,7 +53,7 @@ public final class CheckHistoryCommand implements Callable<Integer> {
     }
 
     /** Checks a history file alone, or a directory that holds one history and the exported Raft logs of the nodes. */
-    public static HistoryChecker.Result check(Path path) throws IOException {
+    public static RobustnessReport check(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
             return HistoryChecker.of(StoredHistory.read(path), List.of());
         }
@@ -83,23 +79,5 @@ public final class CheckHistoryCommand implements Callable<Integer> {
                     .sorted()
                     .toList();
         }
-    }
-
-    private static String text(HistoryChecker.Result result) {
-        StringBuilder text = new StringBuilder();
-        for (Map.Entry<String, String> count : result.counts().entrySet()) {
-            text.append("  %-34s  %s%n".formatted(count.getKey(), count.getValue()));
-        }
-        result.violations().stream()
-                .limit(MAX_PRINTED)
-                .forEach(
-                        violation -> text.append("VIOLATION ").append(violation).append('\n'));
-        result.undecided()
-                .forEach(what -> text.append("UNDECIDED ").append(what).append('\n'));
-        String verdict = result.isClean()
-                ? "CLEAN: 0 violations"
-                : "NOT CLEAN: " + result.violations().size() + " violations, "
-                        + result.undecided().size() + " undecided";
-        return text.append(verdict).append('\n').toString();
     }
 }

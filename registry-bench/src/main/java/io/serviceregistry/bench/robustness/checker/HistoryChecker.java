@@ -12,8 +12,6 @@ import io.serviceregistry.bench.robustness.history.StoredHistory;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,60 +24,43 @@ public final class HistoryChecker {
      */
     static final long MAX_SEARCH_STEPS = 300_000;
 
-    private final Map<String, String> counts = new LinkedHashMap<>();
-    private final List<Violation> violations = new ArrayList<>();
-    private final List<String> undecided = new ArrayList<>();
+    private final RobustnessReport report = new RobustnessReport();
 
     private HistoryChecker() {}
-
-    /**
-     * The combined result of the checkers.
-     *
-     * @param counts human-readable statistics, in display order
-     * @param undecided descriptions of the checks that were inconclusive
-     */
-    public record Result(Map<String, String> counts, List<Violation> violations, List<String> undecided) {
-        /** Returns true if there is no violation and no check was inconclusive. */
-        public boolean isClean() {
-            return violations.isEmpty() && undecided.isEmpty();
-        }
-    }
 
     /**
      * Checks a history.
      *
      * @param logs the exported Raft logs of the nodes; if empty, only the checks that need no log are run
      */
-    public static Result of(StoredHistory history, List<ExportedLog> logs) throws IOException {
+    public static RobustnessReport of(StoredHistory history, List<ExportedLog> logs) throws IOException {
         return of(history, logs, List.of());
     }
 
     /** Like {@link #of(StoredHistory, List)}, with the committed entries that were archived during the run. */
-    static Result of(StoredHistory history, List<ExportedLog> logs, List<ExportedEntry> archive) throws IOException {
+    static RobustnessReport of(StoredHistory history, List<ExportedLog> logs, List<ExportedEntry> archive)
+            throws IOException {
         HistoryChecker check = new HistoryChecker();
         check.count(history);
         if (history.truncated()) {
-            check.undecided.add("the history is truncated or damaged: only its first "
+            check.report.addUndecided("the history is truncated or damaged: only its first "
                     + history.operations().size() + " operations were checked");
         }
         check.checkLinearizability(history.operations());
         if (logs.isEmpty()) {
-            check.undecided.add("no logs: log positions, leases and watches were not checked");
+            check.report.addUndecided("no logs: log positions, leases and watches were not checked");
         } else {
             MergedRaftLog merged = MergedRaftLog.of(logs, archive);
             if (!archive.isEmpty() && merged.firstIndex() > 0) {
-                check.undecided.add("the archive of the log has a gap: responses before entry " + merged.firstIndex()
-                        + " were not checked against the log");
+                check.report.addUndecided("the archive of the log has a gap: responses before entry "
+                        + merged.firstIndex() + " were not checked against the log");
             }
             check.replay(history, merged);
         }
         if (!history.tokenUses().isEmpty()) {
-            Result revocations = new TokenRevocationChecker(history).result();
-            check.counts.putAll(revocations.counts());
-            check.violations.addAll(revocations.violations());
-            check.undecided.addAll(revocations.undecided());
+            new TokenRevocationChecker(history, check.report).finish();
         }
-        return new Result(check.counts, check.violations, check.undecided);
+        return check.report;
     }
 
     private void count(StoredHistory history) {
@@ -90,8 +71,8 @@ public final class HistoryChecker {
                     : op.isOk() ? "rejected" : op.isNotApplied() ? "not applied" : "indeterminate";
             kinds.computeIfAbsent(op.kind(), kind -> new TreeMap<>()).merge(outcome, 1, Integer::sum);
         }
-        counts.put("operations", Integer.toString(history.operations().size()));
-        kinds.forEach((kind, outcomes) -> counts.put("  " + kind.name().toLowerCase(Locale.ROOT), format(outcomes)));
+        report.count("operations", history.operations().size());
+        kinds.forEach((kind, outcomes) -> report.count("  " + kind.name().toLowerCase(Locale.ROOT), format(outcomes)));
     }
 
     static String format(Map<String, Integer> counts) {
@@ -102,7 +83,7 @@ public final class HistoryChecker {
     static List<Violation> linearizabilityViolations(List<HistoryOp> operations) {
         HistoryChecker check = new HistoryChecker();
         check.checkLinearizability(operations);
-        return check.violations;
+        return check.report.violations();
     }
 
     /**
@@ -125,18 +106,18 @@ public final class HistoryChecker {
             switch (finding.verdict()) {
                 case LINEARIZABLE -> {}
                 case NOT_LINEARIZABLE ->
-                    violations.add(new Violation(
+                    report.violated(
                             "Linearizable",
                             part.getKey() + ": no linearization explains the responses; of " + calls.size()
                                     + " operations " + finding.furthest() + " can be ordered, but not "
-                                    + finding.stuck()));
+                                    + finding.stuck());
                 case UNDECIDED ->
-                    undecided.add(part.getKey() + ": search abandoned after " + finding.steps() + " steps on "
+                    report.addUndecided(part.getKey() + ": search abandoned after " + finding.steps() + " steps on "
                             + calls.size() + " operations");
             }
         }
-        counts.put("linearizability partitions", parts + ", of up to " + largest + " operations");
-        counts.put("  search steps", Long.toString(tries));
+        report.count("linearizability partitions", parts + ", of up to " + largest + " operations");
+        report.count("  search steps", tries);
     }
 
     private void replay(StoredHistory history, MergedRaftLog log) throws IOException {
@@ -144,48 +125,48 @@ public final class HistoryChecker {
         LeaseExpiryChecker leases = new LeaseExpiryChecker(history.operations());
         ExpectedEventCollector truth = new ExpectedEventCollector();
         RegistryModel model = log.replay(List.of(responses, leases, truth));
-        violations.addAll(log.violations());
-        violations.addAll(truth.violations());
-        violations.addAll(responses.finish(log.uncommitted()));
-        violations.addAll(leases.finish(model));
-        counts.put(
+        report.addAll(log.violations());
+        report.addAll(truth.violations());
+        report.addAll(responses.finish(log.uncommitted()));
+        report.addAll(leases.finish(model));
+        report.count(
                 "log entries", log.entries().size() + ", " + log.uncommitted().size() + " more uncommitted");
-        counts.put("  revisions", Long.toString(truth.revision()));
-        counts.put("  digest comparisons", Integer.toString(truth.comparisons()));
-        counts.put("responses checked against the log", Integer.toString(responses.checked()));
-        counts.put("  not checked", Integer.toString(responses.skipped()));
-        counts.put("leases granted", Integer.toString(leases.granted()));
-        counts.put("  renewals", Long.toString(leases.renewals()));
-        counts.put("  expiries", Integer.toString(leases.lateness().size()));
-        counts.put("  late by, in ms of registry time", distribution(leases.lateness()));
+        report.count("  revisions", truth.revision());
+        report.count("  digest comparisons", truth.comparisons());
+        report.count("responses checked against the log", responses.checked());
+        report.count("  not checked", responses.skipped());
+        report.count("leases granted", leases.granted());
+        report.count("  renewals", leases.renewals());
+        report.count("  expiries", leases.lateness().size());
+        report.count("  late by, in ms of registry time", distribution(leases.lateness()));
         checkWatches(history, truth);
-        counts.put("lost acknowledgements", countViolations("AckedMeansDurable"));
-        counts.put("stale or wrong reads", countViolations("Linearizable", "LabelledReads", "MonotonicReads"));
-        counts.put("wrong expirations", countViolations("NoEarlyExpiry"));
+        report.count("lost acknowledgements", countViolations("AckedMeansDurable"));
+        report.count("stale or wrong reads", countViolations("Linearizable", "LabelledReads", "MonotonicReads"));
+        report.count("wrong expirations", countViolations("NoEarlyExpiry"));
     }
 
     private void checkWatches(StoredHistory history, ExpectedEventCollector logged) throws IOException {
         ExpectedEvents truth = logged.expectedEvents();
-        int before = violations.size();
+        int before = report.violations().size();
         int deliveries = 0;
         int older = 0;
-        for (var checkWatches : history.watches().entrySet()) {
-            RecordedWatch recorded = RecordedWatch.of(checkWatches.getKey(), checkWatches.getValue());
+        for (var watch : history.watches().entrySet()) {
+            RecordedWatch recorded = RecordedWatch.of(watch.getKey(), watch.getValue());
             deliveries += recorded.deliveries();
             older += WatchChecker.countStepsBefore(truth, recorded.steps());
-            violations.addAll(recorded.check(truth));
+            report.addAll(recorded.check(truth));
         }
-        counts.put("watches", Integer.toString(history.watches().size()));
-        counts.put("  deliveries", Integer.toString(deliveries));
-        counts.put("  steps older than the log", Integer.toString(older));
-        counts.put("  errors", Integer.toString(violations.size() - before));
+        report.count("watches", history.watches().size());
+        report.count("  deliveries", deliveries);
+        report.count("  steps older than the log", older);
+        report.count("  errors", report.violations().size() - before);
     }
 
-    private String countViolations(String... names) {
+    private long countViolations(String... names) {
         List<String> wanted = List.of(names);
-        return Long.toString(violations.stream()
+        return report.violations().stream()
                 .filter(violation -> wanted.contains(violation.promise()))
-                .count());
+                .count();
     }
 
     private static String distribution(List<Long> ascending) {

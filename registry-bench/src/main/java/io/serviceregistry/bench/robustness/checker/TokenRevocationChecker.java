@@ -1,14 +1,10 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.TokenUse.Kind;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.bench.robustness.history.StoredHistory;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -36,10 +32,11 @@ final class TokenRevocationChecker {
     private final Map<String, Integer> served = new TreeMap<>();
     private final Map<String, Integer> later = new TreeMap<>();
     private final LongSummaryStatistics watchNanos = new LongSummaryStatistics();
-    private final List<Violation> violations = new ArrayList<>();
+    private final RobustnessReport report;
     private int withoutQuorum;
 
-    TokenRevocationChecker(StoredHistory history) {
+    TokenRevocationChecker(StoredHistory history, RobustnessReport report) {
+        this.report = report;
         for (HistoryOp op : history.operations()) {
             if (op.isSuccess() && !op.kind().isWrite() && op.isLinearizable()) {
                 readsOf(op.record().getNode()).merge(op.callNanos(), op.returnNanos(), Math::min);
@@ -108,31 +105,28 @@ final class TokenRevocationChecker {
     }
 
     private void violated(String promise, TokenUse use, String what) {
-        violations.add(new Violation(
+        report.violated(
                 promise,
                 "%s of %s through %s, started at %.3f s, %s"
-                        .formatted(kindOf(use), use.getWho(), use.getNode(), use.getCallNanos() / 1e9, what)));
+                        .formatted(kindOf(use), use.getWho(), use.getNode(), use.getCallNanos() / 1e9, what));
     }
 
     private static String kindOf(TokenUse use) {
         return use.getKind().name().replace("KIND_", "").toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the result, which is undecided unless the history has calls before and after a revocation, and a watch that spans one. */
-    HistoryChecker.Result result() {
-        Map<String, String> counts = new LinkedHashMap<>();
-        counts.put("tokens revoked", Integer.toString(ackedNanos.size()));
-        counts.put("  calls served before", HistoryChecker.format(served));
-        counts.put("  calls started afterwards", HistoryChecker.format(later));
-        counts.put(
+    /** Adds the statistics to the report. The check is undecided unless the history has calls before and after a revocation, and a watch that spans one. */
+    void finish() {
+        report.count("tokens revoked", ackedNanos.size());
+        report.count("  calls served before", HistoryChecker.format(served));
+        report.count("  calls started afterwards", HistoryChecker.format(later));
+        report.count(
                 "  watches closed",
                 "%d, the slowest after %.0f ms"
                         .formatted(watchNanos.getCount(), Math.max(0, watchNanos.getMax()) / 1e6));
-        counts.put("  watches on nodes without quorum", Integer.toString(withoutQuorum));
-        boolean exercised = !served.isEmpty() && !later.isEmpty() && watchNanos.getCount() > 0;
-        return new HistoryChecker.Result(
-                counts,
-                violations,
-                exercised ? List.of() : List.of("no revocation has calls before and after it, or no watch spans one"));
+        report.count("  watches on nodes without quorum", withoutQuorum);
+        if (served.isEmpty() || later.isEmpty() || watchNanos.getCount() == 0) {
+            report.addUndecided("no revocation has calls before and after it, or no watch spans one");
+        }
     }
 }

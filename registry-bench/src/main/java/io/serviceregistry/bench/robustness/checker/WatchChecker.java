@@ -73,7 +73,7 @@ public final class WatchChecker {
             } else if (step instanceof WatchStep.Synced synced) {
                 synced(synced);
             } else if (step instanceof WatchStep.Resumed resumed) {
-                moveTo(resumed.revision());
+                moveTo(resumed.toRevision());
             } else if (step instanceof WatchStep.Changed changed) {
                 changed(changed);
             } else if (step instanceof WatchStep.Bookmark bookmark) {
@@ -96,7 +96,7 @@ public final class WatchChecker {
     }
 
     private void synced(WatchStep.Synced synced) {
-        if (moveTo(synced.revision())) {
+        if (moveTo(synced.toRevision())) {
             Map<InstanceKey, Instance> expected = new HashMap<>();
             replay.state().forEach((key, instance) -> {
                 if (matches.test(instance)) {
@@ -106,7 +106,7 @@ public final class WatchChecker {
             if (!expected.equals(synced.instances())) {
                 violated(
                         "InitialState",
-                        "at revision " + synced.revision() + ": " + difference(expected, synced.instances()));
+                        "at revision " + synced.toRevision() + ": " + difference(expected, synced.instances()));
             }
         }
     }
@@ -122,11 +122,11 @@ public final class WatchChecker {
     }
 
     private void bookmark(WatchStep.Bookmark bookmark) {
-        if (bookmark.revision() < position) {
-            violated("Ordered", "a bookmark at " + bookmark.revision() + " after " + position);
+        if (bookmark.toRevision() < position) {
+            violated("Ordered", "a bookmark at " + bookmark.toRevision() + " after " + position);
             return;
         }
-        expectNoChange("Bookmarkable", bookmark.revision());
+        expectNoChange("Bookmarkable", bookmark.toRevision());
     }
 
     /** Advances to a revision, and reports a violation if any matching instance has a net change in between. */

@@ -12,30 +12,15 @@ public sealed interface WatchStep {
     long toRevision();
 
     /** A snapshot of all matching instances at a revision, sent at the start of a watch or after a resync. */
-    record Synced(long revision, Map<InstanceKey, Instance> instances) implements WatchStep {
-        @Override
-        public long toRevision() {
-            return revision;
-        }
-    }
+    record Synced(long toRevision, Map<InstanceKey, Instance> instances) implements WatchStep {}
 
     /** The start of a watch that resumes from a revision which the client obtained elsewhere. */
-    record Resumed(long revision) implements WatchStep {
-        @Override
-        public long toRevision() {
-            return revision;
-        }
-    }
+    record Resumed(long toRevision) implements WatchStep {}
 
     /** The events after {@code fromRevision}, up to and including {@code toRevision}. */
     record Changed(long fromRevision, long toRevision, boolean coalesced, List<WatchEvent> events)
             implements WatchStep {}
 
     /** A progress notification: all events up to this revision have been delivered. */
-    record Bookmark(long revision) implements WatchStep {
-        @Override
-        public long toRevision() {
-            return revision;
-        }
-    }
+    record Bookmark(long toRevision) implements WatchStep {}
 }

@@ -3,6 +3,7 @@ package io.serviceregistry.bench.robustness.harness;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
 import io.serviceregistry.bench.robustness.inject.FakeWallClocks;
 import io.serviceregistry.bench.robustness.inject.FaultTarget;
 import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
@@ -34,7 +35,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
     private static final Duration CONNECTION_AGE = Duration.ofSeconds(15);
 
     private final ScheduledExecutorService renewer = BackgroundThreads.timer("certificates");
-    private final RobustnessPlan plan;
+    private final Consumer<String> progress;
     private final FaultEnvironment environment;
     private final Set<String> faulty = ConcurrentHashMap.newKeySet();
     private final Set<String> down = ConcurrentHashMap.newKeySet();
@@ -44,20 +45,19 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
     /**
      * @param environment the network, clocks and disks on which the nodes run
      */
-    ClusterUnderLoad(RobustnessPlan plan, FaultEnvironment environment) {
+    ClusterUnderLoad(RobustnessPlan plan, FaultEnvironment environment, Consumer<String> progress) {
         super(planned(plan, environment), SLOW_POLL);
-        this.plan = plan;
+        this.progress = progress;
         this.environment = environment;
         this.workload = new FaultWorkload(plan, cluster(), faulty);
     }
 
     private static RegistryCluster planned(RobustnessPlan plan, FaultEnvironment environment) {
-        RegistryCluster cluster =
-                new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings(), environment.site());
-        if (plan.httpWriters()) {
+        RegistryCluster cluster = plan.newCluster(environment.site());
+        if (plan.has(Mode.HTTP_WRITERS)) {
             cluster.withHttp().withSettings(id -> ConcurrentHttpWriters.SETTINGS);
         }
-        return plan.secure() ? cluster.withTls(CONNECTION_AGE).withAccessControl() : cluster;
+        return plan.has(Mode.SECURE) ? cluster.withTls(CONNECTION_AGE).withAccessControl() : cluster;
     }
 
     /**
@@ -65,8 +65,9 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
      *
      * @throws IllegalStateException if the cluster does not become healthy
      */
-    void start(Consumer<String> progress) {
-        start();
+    @Override
+    public void start() {
+        super.start();
         cluster().certificates().ifPresent(files -> {
             var unused = renewer.scheduleWithFixedDelay(
                     files::renew, CERTIFICATE_RENEWAL.toSeconds(), CERTIFICATE_RENEWAL.toSeconds(), TimeUnit.SECONDS);
@@ -74,7 +75,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
         workload.start(calls().get(0), progress);
     }
 
-    public FaultWorkload workload() {
+    FaultWorkload workload() {
         return workload;
     }
 
@@ -102,7 +103,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
 
     @Override
     public Path dataDirectory(String node) {
-        return plan.directory().resolve(node);
+        return cluster().dataDirectory(node);
     }
 
     @Override
@@ -134,18 +135,13 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
         return cluster().listenAddresses(node);
     }
 
-    @Override
-    public void sleep(Duration time) {
-        Polling.sleep(time);
-    }
-
     /**
      * Waits until all nodes are ready, agree on the leader, and have applied every entry that was known to be committed at the time of the
      * call.
      *
      * @return empty on success, or the problem if a node has exited or {@link Polling#TIMEOUT} has elapsed
      */
-    public Optional<String> awaitHealth() {
+    Optional<String> awaitHealth() {
         long goal =
                 Math.max(poller().commitIndex(), workload.recorded().history().lastLogIndex());
         Polling.until(() ->
@@ -166,13 +162,6 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
                 .findFirst();
     }
 
-    /** Returns {@link #violations} plus the real-time order violations in the history so far. Slower, because it reads the history file. */
-    public List<Violation> violationsInHistory() {
-        List<Violation> violations = violations();
-        violations.addAll(workload.recorded().realTimeViolations());
-        return violations;
-    }
-
     /** Returns the violations found so far, without checking the recorded history. */
     public List<Violation> violations() {
         List<Violation> violations = workload.violations();
@@ -188,19 +177,6 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
         }
         violations.addAll(unexpectedExits);
         return violations;
-    }
-
-    /**
-     * Stops the workload and the nodes, checks the history, and returns the report with the checkers' results and the skipped faults added.
-     */
-    RobustnessReport stopAndCheck(RobustnessReport report) {
-        RobustnessReport stopAndCheck = workload.recorded().stopAndCheck(cluster(), report);
-        List<String> skipped = new ArrayList<>(environment.skipped());
-        skipped.addAll(stopAndCheck.skipped());
-        if (!stopAndCheck.isClean()) {
-            environment.saveDisks();
-        }
-        return new RobustnessReport(stopAndCheck.violations(), skipped, stopAndCheck.counts());
     }
 
     @Override

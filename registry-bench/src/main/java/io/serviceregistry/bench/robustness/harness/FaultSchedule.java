@@ -36,15 +36,14 @@ public record FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLe
         }
     }
 
-    /** Returns a schedule that kills, pauses and partitions the leader as often as the plan specifies. */
-    public static Factory leader(RobustnessPlan plan) {
+    /** Returns a schedule that kills, pauses and partitions the leader the given numbers of times. */
+    public static Factory leader(int kills, int pauses, int isolations) {
         return environment -> {
-            List<FaultType> kinds = new ArrayList<>(Collections.nCopies(plan.kills(), ProcessFaults.KILL));
-            kinds.addAll(Collections.nCopies(plan.pauses(), ProcessFaults.PAUSE));
-            if (plan.isolations() > 0
-                    && environment.checkAvailable(
-                            plan.isolations() + " isolations", NetworkNamespaces.unavailableReason())) {
-                kinds.addAll(Collections.nCopies(plan.isolations(), NetworkFaults.LEADER_ISOLATED));
+            List<FaultType> kinds = new ArrayList<>(Collections.nCopies(kills, ProcessFaults.KILL));
+            kinds.addAll(Collections.nCopies(pauses, ProcessFaults.PAUSE));
+            if (isolations > 0
+                    && environment.checkAvailable(isolations + " isolations", NetworkNamespaces.unavailableReason())) {
+                kinds.addAll(Collections.nCopies(isolations, NetworkFaults.LEADER_ISOLATED));
                 environment.addNetwork();
             }
             return new FaultSchedule(kinds, kinds.size(), true, false);

@@ -4,6 +4,8 @@ import io.serviceregistry.bench.cluster.AutoRenewedInstances;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
 import io.serviceregistry.bench.robustness.workload.LateRenewingClients;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.client.InstanceKey;
@@ -27,6 +29,8 @@ import java.util.function.Consumer;
 public final class FaultWorkload implements AutoCloseable {
     private static final List<Duration> TTLS =
             List.of(Duration.ofSeconds(3), Duration.ofSeconds(4), Duration.ofSeconds(5));
+
+    private static final int AUTO_RENEWED = 200;
 
     /** The longest lease TTL of the auto-renewed instances. */
     static final Duration LONGEST_TTL = TTLS.get(2);
@@ -70,19 +74,15 @@ public final class FaultWorkload implements AutoCloseable {
      */
     void start(SingleNodeClient calls, Consumer<String> progress) {
         recorded.start();
-        if (!renewsLeases()) {
+        if (plan.has(Mode.LIGHT_LOAD)) {
             return;
         }
-        progress.accept("registering " + plan.autoRenewed() + " auto-renewed instances, " + plan.lateRenewed()
-                + " to renew late");
-        autoRenewed.register(plan.autoRenewed(), TTLS);
+        progress.accept(
+                "registering " + AUTO_RENEWED + " auto-renewed instances, " + plan.lateRenewed() + " to renew late");
+        autoRenewed.register(AUTO_RENEWED, TTLS);
         progress.accept("waiting until no lease has expired for a TTL");
         awaitStableLeases(calls);
         lateRenewed.register(plan.lateRenewed());
-    }
-
-    boolean renewsLeases() {
-        return !plan.isLight();
     }
 
     /** Waits until no auto-renewed lease has expired for a whole TTL, which shows that the cluster and the clients are warmed up. */
@@ -110,12 +110,22 @@ public final class FaultWorkload implements AutoCloseable {
         return recorded;
     }
 
-    AutoRenewedInstances autoRenewed() {
-        return autoRenewed;
+    /**
+     * Checks the leases in a node's local state. Mismatches of the late-renewed leases are added to {@link
+     * #violations}.
+     */
+    List<Violation> verifyLeases(SingleNodeClient node) {
+        List<Violation> violations = autoRenewed.verify(node.node(), node.localInstances(autoRenewed.services()));
+        lateRenewed.checkExpiryCounts(
+                node.localInstances(List.of(LateRenewingClients.SERVICE)).values());
+        return violations;
     }
 
-    LateRenewingClients lateRenewed() {
-        return lateRenewed;
+    void addCounts(RobustnessReport report) {
+        recorded.history().addCounts(report);
+        report.count("leases renewed by the client library", autoRenewed.size());
+        report.count("  renewals", autoRenewed.renewals());
+        lateRenewed.addCounts(report);
     }
 
     /** Returns the violations that the lease-renewing clients have found so far. */

@@ -1,16 +1,16 @@
 package io.serviceregistry.bench.robustness.harness;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
 import io.serviceregistry.bench.robustness.checker.DigestChecker;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
+import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -37,7 +37,7 @@ public class MonitoredCluster implements AutoCloseable {
     private boolean closed; // guarded by this
 
     public MonitoredCluster(RobustnessPlan plan) {
-        this(new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings()), FAST_POLL);
+        this(plan.newCluster(NodeEnvironment.LOOPBACK), FAST_POLL);
     }
 
     /**
@@ -124,16 +124,16 @@ public class MonitoredCluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all nodes report the same state digest at one log index, and returns a violation on timeout. Call it after writes have
+     * Waits until all nodes report the same state digest at one log index, and reports a violation on timeout. Call it after writes have
      * stopped.
      */
-    public final Optional<Violation> awaitMatchingDigests() {
+    public final void checkMatchingDigests(RobustnessReport report) {
         long logIndex = poller.commitIndex();
-        return Polling.until(() -> digests.allMatchSince(logIndex, nodes().size()))
-                ? Optional.empty()
-                : Optional.of(new Violation(
-                        "SameDigestAtSameIndex",
-                        "the nodes never reported the same digest at a log index at or after " + logIndex));
+        if (!Polling.until(() -> digests.allMatchSince(logIndex, nodes().size()))) {
+            report.violated(
+                    "SameDigestAtSameIndex",
+                    "the nodes never reported the same digest at a log index at or after " + logIndex);
+        }
     }
 
     /** Marks the cluster as closed, and returns true if it was not closed before. */

@@ -39,9 +39,7 @@ public final class ReconfigurableCluster extends MonitoredCluster {
     /** Removes a member permanently, and waits until its process exits on its own. */
     public void remove(String id) {
         removeMember(id);
-        if (!Polling.until(() -> !process(id).isAlive())) {
-            throw new IllegalStateException(id + " was removed but did not exit");
-        }
+        Polling.await("the removed node " + id + " to exit", () -> !process(id).isAlive());
         awaitHealthy("without " + id);
     }
 
@@ -94,19 +92,7 @@ public final class ReconfigurableCluster extends MonitoredCluster {
     }
 
     private static void retry(String what, Runnable change) {
-        String[] lastError = {""};
-        boolean done = Polling.until(() -> {
-            try {
-                change.run();
-                return true;
-            } catch (RegistryException e) {
-                lastError[0] = String.valueOf(e.getMessage());
-                return false;
-            }
-        });
-        if (!done) {
-            throw new IllegalStateException("could not " + what + ": " + lastError[0]);
-        }
+        Polling.retry(what, Polling.TIMEOUT, Polling.INTERVAL, RegistryException.class, change);
     }
 
     @Override

@@ -4,8 +4,9 @@ import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
 import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
-import io.serviceregistry.bench.robustness.checker.HistoryChecker;
 import io.serviceregistry.bench.robustness.checker.ResponseChecker;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
 import io.serviceregistry.bench.robustness.history.StoredHistory;
 import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
 import io.serviceregistry.bench.robustness.workload.ConcurrentReaders;
@@ -20,14 +21,13 @@ import io.serviceregistry.proto.v1.InstanceFilter;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.Unchecked;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -91,22 +91,22 @@ public final class RecordedWorkload implements AutoCloseable {
             SplittableRandom seeds) {
         directory = plan.directory().resolve("recording");
         file = directory.resolve("clients" + CheckHistoryCommand.HISTORY_SUFFIX);
-        readInterval = (plan.isLight() ? LIGHT_READ : READ).dividedBy(plan.pace());
+        readInterval = (plan.has(Mode.LIGHT_LOAD) ? LIGHT_READ : READ).dividedBy(plan.pace());
         history = new HistoryRecorder(file, faulty);
         List<String> nodes = cluster.ids();
         List<SingleNodeClient> all = nodes.stream().map(connect).toList();
-        tokens = plan.secure()
+        tokens = plan.has(Mode.SECURE)
                 ? Optional.of(
                         new TokenRevocationWorkload(all, cluster.operator().token(), history, seeds.split()))
                 : Optional.empty();
         List<RotatingServices> services = new ArrayList<>(List.of(new RotatingServices("mixed", 3)));
-        for (int i = 0; i < (plan.isLight() ? LIGHT_CLIENTS : CLIENTS); i++) {
+        for (int i = 0; i < (plan.has(Mode.LIGHT_LOAD) ? LIGHT_CLIENTS : CLIENTS); i++) {
             add(all, services.get(0), THINK, seeds);
         }
         for (String node : nodes) {
             RotatingServices ofNode = new RotatingServices("through-" + node, 1);
             services.add(ofNode);
-            for (int i = 0; i < (plan.isLight() ? 1 : CLIENTS_PER_NODE); i++) {
+            for (int i = 0; i < (plan.has(Mode.LIGHT_LOAD) ? 1 : CLIENTS_PER_NODE); i++) {
                 add(List.of(connect.apply(node)), ofNode, PER_NODE_THINK.dividedBy(plan.pace()), seeds);
             }
         }
@@ -124,7 +124,7 @@ public final class RecordedWorkload implements AutoCloseable {
                     random,
                     history.watch(watchers.size() + 1)));
         }
-        httpWriters = plan.httpWriters()
+        httpWriters = plan.has(Mode.HTTP_WRITERS)
                 ? Optional.of(new ConcurrentHttpWriters(new RandomNodeHttpClient(cluster, seeds.split())))
                 : Optional.empty();
         for (int i = 1; i <= LARGE_WRITERS; i++) {
@@ -177,9 +177,9 @@ public final class RecordedWorkload implements AutoCloseable {
     public void awaitWrites(int count) {
         long startNanos = history.nanos();
         long goal = writes() + count;
-        if (!Polling.until(() -> writes() >= goal && history.lastWriteCallNanos() > startNanos)) {
-            throw new IllegalStateException("the cluster has a majority, but does not acknowledge writes");
-        }
+        Polling.await(
+                "the majority to acknowledge writes",
+                () -> writes() >= goal && history.lastWriteCallNanos() > startNanos);
     }
 
     private long writes() {
@@ -209,11 +209,7 @@ public final class RecordedWorkload implements AutoCloseable {
     }
 
     private ConcurrentReaders readersOf(String node) {
-        ConcurrentReaders ofNode = readers.get(node);
-        if (ofNode == null) {
-            throw new IllegalArgumentException("node: " + node + " (expected: one of " + readers.keySet() + ')');
-        }
-        return ofNode;
+        return Objects.requireNonNull(readers.get(node), node);
     }
 
     /** Waits until every node has served a few more writes and reads. Returns false on timeout. */
@@ -232,10 +228,9 @@ public final class RecordedWorkload implements AutoCloseable {
     /** Stops the clients and readers, and waits for their in-flight requests. The watches keep running. */
     void finish() {
         stopClients();
-        if (!Polling.until(
-                () -> threads.isTerminated() && readers.values().stream().allMatch(ConcurrentReaders::isIdle))) {
-            throw new IllegalStateException("a client did not stop");
-        }
+        Polling.await(
+                "the clients to stop",
+                () -> threads.isTerminated() && readers.values().stream().allMatch(ConcurrentReaders::isIdle));
     }
 
     private void stopClients() {
@@ -254,44 +249,28 @@ public final class RecordedWorkload implements AutoCloseable {
 
     /** Returns the real-time order violations in the history so far, which can be checked while the nodes are running. */
     List<Violation> realTimeViolations() {
-        try {
-            history.flush();
-            return ResponseChecker.realTimeViolations(StoredHistory.read(file).operations());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(history::flush);
+        return ResponseChecker.realTimeViolations(
+                Unchecked.get(() -> StoredHistory.read(file)).operations());
     }
 
-    /** Stops the workload and the nodes, exports the Raft logs, runs the checkers, and returns the report with their results added. */
-    RobustnessReport stopAndCheck(RegistryCluster nodes, RobustnessReport report) {
+    /**
+     * Stops the workload and the nodes, exports the Raft logs, runs the checkers, and adds their results to a report.
+     */
+    void stopAndCheck(RegistryCluster nodes, RobustnessReport report) {
         finish();
         close();
         nodes.close();
-        List<Violation> violations = new ArrayList<>(report.violations());
-        Map<String, String> counts = new LinkedHashMap<>(report.counts());
-        try {
-            for (String node : nodes.ids()) {
-                int exitCode = nodes.exportLog(node, directory.resolve(node + CheckHistoryCommand.LOG_SUFFIX));
-                if (exitCode != 0) {
-                    violations.add(new Violation(
-                            "AckedMeansDurable", "the log of " + node + " cannot be exported: exit code " + exitCode));
-                    return new RobustnessReport(violations, report.skipped(), counts);
-                }
+        for (String node : nodes.ids()) {
+            int exitCode = nodes.exportLog(node, directory.resolve(node + CheckHistoryCommand.LOG_SUFFIX));
+            if (exitCode != 0) {
+                report.violated(
+                        "AckedMeansDurable", "the log of " + node + " cannot be exported: exit code " + exitCode);
+                return;
             }
-            HistoryChecker.Result result = CheckHistoryCommand.check(directory);
-            counts.putAll(result.counts());
-            violations.addAll(result.violations());
-            // An undecided check is not a violation, but is listed as skipped so that it does not count as passed.
-            List<String> skipped = new ArrayList<>(report.skipped());
-            httpWriters.ifPresent(writers -> {
-                violations.addAll(writers.violations());
-                writers.report(counts, skipped);
-            });
-            result.undecided().forEach(what -> skipped.add("UNDECIDED " + what));
-            return new RobustnessReport(violations, skipped, counts);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
+        report.append("", Unchecked.get(() -> CheckHistoryCommand.check(directory)));
+        httpWriters.ifPresent(writers -> writers.addTo(report));
     }
 
     /** Stops sending requests and closes the history file. Idempotent. */
@@ -301,6 +280,6 @@ public final class RecordedWorkload implements AutoCloseable {
         watchers.forEach(ResumingWatcher::stop);
         readTimer.shutdownNow();
         watchTimer.shutdownNow();
-        Unchecked.run(() -> history.close());
+        Unchecked.run(history::close);
     }
 }

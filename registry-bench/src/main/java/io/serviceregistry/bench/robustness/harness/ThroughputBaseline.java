@@ -4,20 +4,12 @@ import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 
 /** The workload's write throughput on a healthy cluster. The cluster must regain a fraction of it before the next fault is injected. */
-public final class ThroughputBaseline {
+public record ThroughputBaseline(ClusterUnderLoad cluster, double writesPerSecond) {
     private static final Duration MEASURE_TIME = Duration.ofSeconds(5);
     private static final Duration SAMPLE_TIME = Duration.ofSeconds(1);
 
     /** The fraction of the baseline throughput that must be reached. It is low because other programs share the CPU cores. */
     private static final double MIN_FRACTION = 0.25;
-
-    private final ClusterUnderLoad cluster;
-    private final double writesPerSecond;
-
-    private ThroughputBaseline(ClusterUnderLoad cluster, double writesPerSecond) {
-        this.cluster = cluster;
-        this.writesPerSecond = writesPerSecond;
-    }
 
     /** Measures the write throughput of a healthy cluster for five seconds. */
     public static ThroughputBaseline measure(ClusterUnderLoad cluster) {
@@ -33,14 +25,10 @@ public final class ThroughputBaseline {
                 && Polling.until(() -> rate(cluster, SAMPLE_TIME) >= MIN_FRACTION * writesPerSecond);
     }
 
-    public double writesPerSecond() {
-        return writesPerSecond;
-    }
-
     private static double rate(ClusterUnderLoad cluster, Duration time) {
         long before = applied(cluster);
         long startNanos = System.nanoTime();
-        cluster.sleep(time);
+        Polling.sleep(time);
         return (applied(cluster) - before) * 1e9 / (System.nanoTime() - startNanos);
     }
 

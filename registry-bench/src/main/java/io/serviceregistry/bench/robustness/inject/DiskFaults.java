@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
+import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.SmallDisk;
 import io.serviceregistry.testkit.Strace;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** Disk faults: slow or failing fsync, failing writes and a full disk. */
@@ -19,46 +21,13 @@ public final class DiskFaults {
     private static final int DISK_FAILED = 72;
 
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /** The disk faults that strace injects into the system calls of a node. */
     public static final List<FaultType> SYSCALL_FAULTS = List.of(
-            // Delays each fsync of the Raft log by 0.2 to 1 s.
-            FaultType.of("slow fdatasync", VictimScope.ONE, (target, victims, random) -> {
-                target.markFaulty(victims.get(0));
-                Strace slow = Strace.attach(
-                        target.process(victims.get(0)).pid(),
-                        "-e",
-                        "trace=fdatasync",
-                        "-e",
-                        "inject=fdatasync:delay_enter=" + random.nextInt(200_000, 1_000_000));
-                return InjectedFault.of(FaultType.randomDuration(3_000, 8_000, random), slow::close);
-            }),
-            FaultType.of(
-                            "failing fdatasync",
-                            VictimScope.ONE,
-                            (target, victims, random) -> failing(
-                                    target,
-                                    victims.get(0),
-                                    "-e",
-                                    "trace=fdatasync",
-                                    "-e",
-                                    "inject=fdatasync:error=EIO:when=1"))
+            FaultType.of("slow fdatasync", VictimScope.ONE, DiskFaults::delayFsync),
+            FaultType.of("failing fdatasync", VictimScope.ONE, DiskFaults::failFsync)
                     .exclusive(),
-            // Fails each write to the open log segment with ENOSPC.
-            FaultType.of(
-                            "failing log write",
-                            VictimScope.ONE,
-                            (target, victims, random) -> failing(
-                                    target,
-                                    victims.get(0),
-                                    "-P",
-                                    openLog(target.dataDirectory(victims.get(0)))
-                                            .toString(),
-                                    "-e",
-                                    "trace=write,pwrite64",
-                                    "-e",
-                                    "inject=write,pwrite64:error=ENOSPC"))
+            FaultType.of("failing log write", VictimScope.ONE, DiskFaults::failLogWrites)
                     .exclusive());
 
     private DiskFaults() {}
@@ -76,6 +45,32 @@ public final class DiskFaults {
                 .onlyOn(node);
     }
 
+    /** Delays each fsync of the Raft log by 0.2 to 1 s. */
+    private static InjectedFault delayFsync(FaultTarget target, List<String> victims, RandomGenerator random) {
+        target.markFaulty(victims.get(0));
+        String delay = "inject=fdatasync:delay_enter=" + random.nextInt(200_000, 1_000_000);
+        Strace slow = Strace.attach(target.process(victims.get(0)).pid(), "-e", "trace=fdatasync", "-e", delay);
+        return InjectedFault.of(FaultType.randomDuration(3_000, 8_000, random), slow::close);
+    }
+
+    private static InjectedFault failFsync(FaultTarget target, List<String> victims, RandomGenerator random) {
+        return failing(target, victims.get(0), "-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EIO:when=1");
+    }
+
+    /** Fails each write to the open log segment with ENOSPC. */
+    private static InjectedFault failLogWrites(FaultTarget target, List<String> victims, RandomGenerator random) {
+        String log = openLog(target.dataDirectory(victims.get(0))).toString();
+        return failing(
+                target,
+                victims.get(0),
+                "-P",
+                log,
+                "-e",
+                "trace=write,pwrite64",
+                "-e",
+                "inject=write,pwrite64:error=ENOSPC");
+    }
+
     private static InjectedFault failing(FaultTarget target, String node, String... options) {
         target.markFaulty(node);
         target.expectExit(node);
@@ -88,20 +83,16 @@ public final class DiskFaults {
      */
     private static InjectedFault fatal(FaultTarget target, String node, Runnable undo) {
         return new InjectedFault(Duration.ofSeconds(1), () -> {
-            awaitExit(target, node);
+            Polling.until(EXIT_TIMEOUT, () -> !target.process(node).isAlive());
             undo.run();
-            awaitExit(target, node); // the exit of a traced process may only show after strace detaches
+            Polling.until(
+                    EXIT_TIMEOUT,
+                    () -> !target.process(node)
+                            .isAlive()); // the exit of a traced process may only show after strace detaches
             Optional<String> problem = checkExitCode(target, node);
             target.restart(node);
             return problem;
         });
-    }
-
-    private static void awaitExit(FaultTarget target, String node) {
-        long endNanos = System.nanoTime() + EXIT_TIMEOUT.toNanos();
-        while (target.process(node).isAlive() && System.nanoTime() - endNanos < 0) {
-            target.sleep(POLL_INTERVAL);
-        }
     }
 
     private static Optional<String> checkExitCode(FaultTarget target, String node) {

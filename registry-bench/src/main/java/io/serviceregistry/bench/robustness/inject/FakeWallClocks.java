@@ -3,6 +3,7 @@ package io.serviceregistry.bench.robustness.inject;
 import io.serviceregistry.bench.cluster.DirectoryTree;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.SystemCommand;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -88,13 +89,9 @@ public final class FakeWallClocks implements NodeEnvironment {
 
     /** Sets the offset of a node's wall clock from real time. The offset may be negative. */
     public void shift(String nodeId, Duration offset) {
-        try {
-            Path next =
-                    Files.writeString(directory.resolve(nodeId + ".clock.next"), "%+d%n".formatted(offset.toSeconds()));
-            Files.move(next, file(nodeId), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Path next = directory.resolve(nodeId + ".clock.next");
+        Unchecked.run(() -> Files.writeString(next, "%+d%n".formatted(offset.toSeconds())));
+        Unchecked.run(() -> Files.move(next, file(nodeId), StandardCopyOption.ATOMIC_MOVE));
     }
 
     private Path file(String nodeId) {

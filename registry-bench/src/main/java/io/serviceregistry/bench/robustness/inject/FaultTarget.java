@@ -3,7 +3,6 @@ package io.serviceregistry.bench.robustness.inject;
 import io.serviceregistry.testkit.ServerProcess;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,7 +49,4 @@ public interface FaultTarget {
 
     /** Returns the disks of the nodes. Only available if the scenario has set up disks for power cuts. */
     PowerLossDisks disks();
-
-    /** Blocks the calling thread for the given time. */
-    void sleep(Duration time);
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
+import io.serviceregistry.testkit.Polling;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,9 +151,9 @@ public final class NetworkFaults {
     private static InjectedFault flap(FaultTarget target, List<String> victims, RandomGenerator random) {
         for (int i = 0; i < FLAPS; i++) {
             partition(target, victims, true, true);
-            target.sleep(FaultType.randomDuration(200, 1_000, random));
+            Polling.sleep(FaultType.randomDuration(200, 1_000, random));
             target.nodes().forEach(target.network()::heal);
-            target.sleep(FaultType.randomDuration(200, 1_000, random));
+            Polling.sleep(FaultType.randomDuration(200, 1_000, random));
         }
         return InjectedFault.of(Duration.ZERO, () -> {});
     }
@@ -175,7 +176,7 @@ public final class NetworkFaults {
             network.reset(node, other);
             network.reset(other, node);
         }
-        target.sleep(RESET);
+        Polling.sleep(RESET);
         target.nodes().forEach(network::heal);
         return InjectedFault.of(FaultType.randomDuration(2_000, MAX_MILLIS, random), () -> {
             target.nodes().forEach(network::clearRedirects);

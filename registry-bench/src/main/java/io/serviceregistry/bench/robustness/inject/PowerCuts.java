@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
+import io.serviceregistry.testkit.Polling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import java.util.stream.Stream;
  */
 public final class PowerCuts {
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final String VOTE_FILE = "raft-meta";
 
     /** Power cuts that hit one node, or hit the nodes at different times. */
@@ -50,10 +50,7 @@ public final class PowerCuts {
                 target.nodes().stream().filter(node -> !leader.contains(node)).toList();
         Map<String, FileTime> votes = votes(target, followers);
         cut(target, leader, random);
-        long endNanos = System.nanoTime() + LONGEST_ELECTION.toNanos();
-        while (votes(target, followers).equals(votes) && System.nanoTime() - endNanos < 0) {
-            target.sleep(POLL_INTERVAL);
-        }
+        Polling.until(LONGEST_ELECTION, () -> !votes(target, followers).equals(votes));
         InjectedFault rest = cut(target, followers, random);
         return InjectedFault.of(rest.duration(), () -> target.nodes().forEach(target::restart));
     }

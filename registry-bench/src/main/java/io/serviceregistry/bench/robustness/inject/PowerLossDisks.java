@@ -2,6 +2,7 @@ package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.bench.cluster.DirectoryTree;
 import io.serviceregistry.bench.robustness.storage.UnsyncedWrites;
+import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.SystemCommand;
 import io.serviceregistry.testkit.Unchecked;
@@ -169,19 +170,13 @@ public final class PowerLossDisks implements AutoCloseable {
 
     /** Unmounts a file system, with retries, because a killed process may hold its files open for a moment. */
     private void unmount(Path point) {
-        long endNanos = System.nanoTime() + UNMOUNT_TIMEOUT.toNanos();
-        while (true) {
-            try {
-                SystemCommand.run("umount " + point);
-                mounted.remove(point);
-                return;
-            } catch (IllegalStateException e) {
-                if (System.nanoTime() - endNanos >= 0) {
-                    throw e;
-                }
-                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
-            }
-        }
+        Polling.retry(
+                "unmount " + point,
+                UNMOUNT_TIMEOUT,
+                RETRY_INTERVAL,
+                IllegalStateException.class,
+                () -> SystemCommand.run("umount " + point));
+        mounted.remove(point);
     }
 
     /**

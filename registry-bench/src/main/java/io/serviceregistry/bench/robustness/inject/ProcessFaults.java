@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
+import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -73,7 +74,7 @@ public final class ProcessFaults {
             String node = target.leader().orElseGet(() -> victims.get(random.nextInt(victims.size())));
             target.kill(List.of(node));
             target.restart(node);
-            target.sleep(FaultType.randomDuration(300, 1_500, random));
+            Polling.sleep(FaultType.randomDuration(300, 1_500, random));
         }
         return InjectedFault.of(Duration.ZERO, () -> {});
     }

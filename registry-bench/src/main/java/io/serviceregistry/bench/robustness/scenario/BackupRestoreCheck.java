@@ -1,15 +1,13 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.ReconfigurableCluster;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -24,18 +22,19 @@ final class BackupRestoreCheck implements AutoCloseable {
     private final ReferenceBackup backup;
     private final RegistryCluster planned;
     private final ReconfigurableCluster cluster;
-    private final List<Violation> violations = new ArrayList<>();
+    private final RobustnessReport report;
 
     /** Configures a cluster of the given size in its own directory, without starting it. */
-    BackupRestoreCheck(RobustnessPlan plan, ReferenceBackup backup, int nodes) {
+    BackupRestoreCheck(RobustnessPlan plan, ReferenceBackup backup, int nodes, RobustnessReport report) {
+        this.report = report;
         this.backup = backup;
         Path directory = plan.directory().resolve("restored-" + nodes);
         this.planned = new RegistryCluster(CLUSTER_ID, nodes, directory, plan.java(), plan.settings());
         this.cluster = new ReconfigurableCluster(planned);
     }
 
-    /** Restores and starts the nodes, compares them with the source cluster, and returns the violations. */
-    List<Violation> run() {
+    /** Restores and starts the nodes, compares them with the source cluster, and reports the violations. */
+    void run() {
         for (String node : planned.ids()) {
             int exitCode = planned.restore(node, backup.file());
             if (exitCode != 0) {
@@ -45,9 +44,8 @@ final class BackupRestoreCheck implements AutoCloseable {
         }
         cluster.start();
         cluster.nodes().forEach(this::compare);
-        cluster.awaitMatchingDigests().ifPresent(violations::add);
-        violations.addAll(cluster.digests().violations());
-        return violations;
+        cluster.checkMatchingDigests(report);
+        report.addAll(cluster.digests().violations());
     }
 
     private void compare(String node) {
@@ -72,7 +70,7 @@ final class BackupRestoreCheck implements AutoCloseable {
     }
 
     private void addViolation(String what) {
-        violations.add(new Violation("BackupIsTheState", what.replace('\n', ' ')));
+        report.violated("BackupIsTheState", what.replace('\n', ' '));
     }
 
     /**

@@ -1,12 +1,8 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.robustness.harness.ClusterUnderLoad;
+import io.serviceregistry.bench.robustness.harness.FaultScenario;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.FinalStateCheck;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessReport;
-import io.serviceregistry.bench.robustness.harness.ScenarioHarness;
 import io.serviceregistry.bench.robustness.harness.ThroughputBaseline;
 import io.serviceregistry.bench.robustness.inject.FaultType;
 import io.serviceregistry.bench.robustness.inject.InjectedFault;
@@ -19,13 +15,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -33,9 +25,9 @@ import java.util.stream.Collectors;
  * fault affects all nodes.
  *
  * <p>Each fault starts at a random moment after the cluster has recovered and serves the workload again. After the last fault the cluster
- * must be healthy, and {@link FinalStateCheck} verifies its state.
+ * must be healthy, and its state is verified.
  */
-public final class FaultScheduleRunner {
+public final class FaultScheduleRunner extends FaultScenario {
     private static final int MAX_DELAY_MILLIS = 800; // upper bound of the random delay before a fault
     private static final int COMBINE_ONE_IN = 3; // one fault in this many is combined with a second
     private static final Duration READ_LEAD_TIME = Duration.ofMillis(40);
@@ -50,101 +42,64 @@ public final class FaultScheduleRunner {
         }
     }
 
-    private final RobustnessPlan plan;
-    private final FaultSchedule scenario;
-    private final ClusterUnderLoad cluster;
-    private final Consumer<String> progress;
-    private final SplittableRandom random;
     private final Deque<FaultType> remaining = new ArrayDeque<>();
     private final Map<String, Integer> counts = new LinkedHashMap<>();
     private int done;
 
-    private FaultScheduleRunner(
-            RobustnessPlan plan, FaultSchedule scenario, ClusterUnderLoad cluster, Consumer<String> progress) {
-        this.plan = plan;
-        this.scenario = scenario;
-        this.cluster = cluster;
-        this.progress = progress;
-        this.random = new SplittableRandom(plan.seed());
+    public FaultScheduleRunner(RobustnessPlan plan, FaultSchedule.Factory schedule) {
+        super(plan, schedule);
     }
 
-    /**
-     * Runs a fault schedule and stops all processes afterwards. Node logs, data and the recorded history stay in the plan's directory.
-     *
-     * @param progress receives one line for each event of the run
-     * @throws IllegalStateException if the cluster does not become healthy at the start
-     */
-    public static RobustnessReport run(RobustnessPlan plan, FaultSchedule.Factory recipe, Consumer<String> progress) {
-        return ScenarioHarness.runUnderLoad(
-                plan,
-                recipe,
-                progress,
-                (scenario, cluster) -> new FaultScheduleRunner(plan, scenario, cluster, progress).run());
-    }
-
-    private RobustnessReport run() {
+    @Override
+    protected void injectFaults(FaultSchedule schedule) {
         ThroughputBaseline baseline = ThroughputBaseline.measure(cluster);
-        progress.accept("baseline: %.0f writes per second".formatted(baseline.writesPerSecond()));
-        Set<Violation> violations = new LinkedHashSet<>();
-        while (done < scenario.faults() && violations.isEmpty()) {
+        progress("baseline: %.0f writes per second".formatted(baseline.writesPerSecond()));
+        while (done < schedule.faults() && report.isClean()) {
             if (baseline.await()) {
-                cluster.sleep(Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS)));
-                violations.addAll(round());
+                Polling.sleep(Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS)));
+                round(schedule);
             } else {
-                violations.add(new Violation("Availability", "throughput did not recover after fault " + done));
+                report.violated("Availability", "throughput did not recover after fault " + done);
             }
         }
-        progress.accept("running the final checks");
-        violations.addAll(violations.isEmpty() ? FinalStateCheck.of(cluster) : cluster.violations());
-        Map<String, String> shown = new LinkedHashMap<>();
-        shown.put("faults", Integer.toString(done));
-        counts.forEach((kind, times) -> shown.put("  " + kind, Integer.toString(times)));
-        return new RobustnessReport(
-                List.copyOf(violations), List.of(), RobustnessReport.withWorkloadCounts(shown, cluster));
+        checkFinalState();
+        report.count("faults", done);
+        report.countEach("  ", counts);
     }
 
     /** Injects one fault, or two concurrent ones, heals them, and waits until the cluster is healthy again. */
-    private List<Violation> round() {
-        List<Fault> chosen = choose();
-        progress.accept("%d of %d: %s"
-                .formatted(
-                        done + 1,
-                        scenario.faults(),
-                        chosen.stream().map(Fault::toString).collect(Collectors.joining(", and "))));
+    private void round(FaultSchedule schedule) {
+        List<Fault> chosen = choose(schedule);
+        String names = chosen.stream().map(Fault::toString).collect(Collectors.joining(", and "));
+        progress((done + 1) + " of " + schedule.faults() + ": " + names);
         List<InjectedFault> injected = new ArrayList<>();
         for (Fault fault : chosen) {
-            if (scenario.targetsLeader()) {
-                cluster.workload().recorded().streamReads(fault.victims().get(0));
-                cluster.sleep(READ_LEAD_TIME);
+            if (schedule.targetsLeader()) {
+                load().streamReads(fault.victims().get(0));
+                Polling.sleep(READ_LEAD_TIME);
             }
             InjectedFault active = fault.kind().injector().inject(cluster, fault.victims(), random);
             injected.add(active);
             counts.merge(fault.kind().description(), 1, Integer::sum);
             done++;
-            if (scenario.targetsLeader()) {
+            if (schedule.targetsLeader()) {
                 readDuringFault(active.duration(), fault);
             } else {
-                cluster.sleep(injected.get(0).duration().dividedBy(chosen.size()));
+                Polling.sleep(injected.get(0).duration().dividedBy(chosen.size()));
             }
         }
-        List<Violation> violations = new ArrayList<>();
+
         long healedNanos = System.nanoTime();
         for (InjectedFault active : SeededShuffle.shuffled(injected, random)) {
-            active.heal().get().ifPresent(failure -> violations.add(new Violation("CrashOnly", failure)));
+            active.heal().get().ifPresent(failure -> report.violated("CrashOnly", failure));
         }
-        if (scenario.targetsLeader()) {
-            cluster.workload().recorded().burst(chosen.get(0).victims().get(0), BURST);
+        if (schedule.targetsLeader()) {
+            load().burst(chosen.get(0).victims().get(0), BURST);
         }
-        Optional<String> problem = cluster.awaitHealth();
-        if (problem.isPresent()) {
-            violations.add(new Violation("Availability", "the cluster did not recover: " + problem.get()));
-        } else {
-            progress.accept("  healthy again after %.1f s".formatted((System.nanoTime() - healedNanos) / 1e9));
+        if (awaitRecovery("after fault " + done)) {
+            progress("  healthy again after %.1f s".formatted(secondsSince(healedNanos)));
         }
-        if (plan.stopAtFirst()) {
-            violations.addAll(cluster.violationsInHistory());
-        }
-        return violations;
+        checkAfterFault();
     }
 
     /**
@@ -154,16 +109,16 @@ public final class FaultScheduleRunner {
      */
     private void readDuringFault(Duration time, Fault fault) {
         boolean endsWithNewerWrite = fault.kind().equals(ProcessFaults.PAUSE) && random.nextBoolean();
-        HistoryRecorder history = cluster.workload().recorded().history();
+        HistoryRecorder history = load().history();
         long startNanos = history.nanos();
         long endNanos = System.nanoTime() + time.toNanos();
-        cluster.sleep(MIN_FAULT_DURATION);
+        Polling.sleep(MIN_FAULT_DURATION);
         // A write that was sent after the fault started can only have been acknowledged by a new leader.
         Polling.until(leftUntil(endNanos), () -> history.lastWriteCallNanos() > startNanos);
         do {
-            cluster.workload().recorded().burst(fault.victims().get(0), BURST);
+            load().burst(fault.victims().get(0), BURST);
             Duration left = leftUntil(endNanos);
-            cluster.sleep(left.compareTo(BETWEEN_BURSTS) < 0 ? left : BETWEEN_BURSTS);
+            Polling.sleep(left.compareTo(BETWEEN_BURSTS) < 0 ? left : BETWEEN_BURSTS);
         } while (!endsWithNewerWrite && endNanos - System.nanoTime() > 0);
     }
 
@@ -171,14 +126,14 @@ public final class FaultScheduleRunner {
         return Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
     }
 
-    private List<Fault> choose() {
+    private List<Fault> choose(FaultSchedule schedule) {
         if (remaining.isEmpty()) {
-            remaining.addAll(SeededShuffle.shuffled(scenario.kinds(), random));
+            remaining.addAll(SeededShuffle.shuffled(schedule.kinds(), random));
         }
         FaultType first = remaining.removeFirst();
-        List<String> victims = victims(first);
+        List<String> victims = victims(first, schedule.targetsLeader());
         List<Fault> chosen = new ArrayList<>(List.of(new Fault(first, victims)));
-        if (scenario.allowsOverlap() && done + 1 < scenario.faults() && random.nextInt(COMBINE_ONE_IN) == 0) {
+        if (schedule.allowsOverlap() && done + 1 < schedule.faults() && random.nextInt(COMBINE_ONE_IN) == 0) {
             Optional<FaultType> second = remaining.stream()
                     .filter(kind -> first.canCombineWith(kind) && kind.scope() == FaultType.VictimScope.ONE)
                     .findFirst();
@@ -195,18 +150,18 @@ public final class FaultScheduleRunner {
      */
     private String secondVictim(List<String> faulty) {
         List<String> from = new ArrayList<>(cluster.nodes());
-        from.removeIf(node -> faulty.contains(node) == faulty.size() < minority());
-        return from.get(random.nextInt(from.size()));
+        from.removeIf(node -> faulty.contains(node) == faulty.size() < plan.minority());
+        return any(from);
     }
 
-    private List<String> victims(FaultType kind) {
+    private List<String> victims(FaultType kind, boolean targetsLeader) {
         if (kind.onlyNode().isPresent()) {
             return List.of(kind.onlyNode().get());
         }
         List<String> shuffled = SeededShuffle.shuffled(cluster.nodes(), random);
         Polling.until(() -> cluster.leader().isPresent());
         String leader = cluster.leader().orElse(shuffled.get(0));
-        if (scenario.targetsLeader()) {
+        if (targetsLeader) {
             return List.of(leader);
         }
         if (kind.scope() == FaultType.VictimScope.FOLLOWER) {
@@ -218,12 +173,8 @@ public final class FaultScheduleRunner {
         }
         return switch (kind.scope()) {
             case LEADER, FOLLOWER, ONE -> shuffled.subList(0, 1);
-            case MINORITY -> shuffled.subList(0, 1 + random.nextInt(minority()));
+            case MINORITY -> shuffled.subList(0, 1 + random.nextInt(plan.minority()));
             case ALL -> shuffled;
         };
-    }
-
-    private int minority() {
-        return (plan.nodes() - 1) / 2;
     }
 }

@@ -1,20 +1,20 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.DirectoryTree;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "faults",
         mixinStandardHelpOptions = true,
+        showDefaultValues = true,
         description = {
             "Runs a local cluster under load, with leases of 3 to 5 s and readers and writers on every node,"
                     + " injects faults, and checks the recorded history.",
@@ -42,27 +43,17 @@ public final class FaultsCommand implements Callable<Integer> {
 
     /** The scenarios that {@code --scenario} can select. */
     enum ScenarioName {
-        LEADER((command, plan, progress) ->
-                FaultScheduleRunner.run(plan.withHttpWriters(), FaultSchedule.leader(plan), progress)),
-        OUTAGE((command, plan, progress) -> FaultScheduleRunner.run(plan, FaultSchedule.outage(), progress)),
-        CHURN((command, plan, progress) -> LeaderChurnScenario.run(plan, command.duration(), progress)),
-        POWER((command, plan, progress) -> PowerLossScenario.run(plan, command.cuts, progress)),
-        PARTIAL_POWER((command, plan, progress) ->
-                FaultScheduleRunner.run(plan, FaultSchedule.power(command.cuts), progress)),
-        DAMAGE((command, plan, progress) -> FileCorruptionScenario.run(plan, command.faults, progress)),
-        WATCH((command, plan, progress) -> WatchScenario.run(plan, command.duration(), progress)),
-        STORM((command, plan, progress) ->
-                FaultScheduleRunner.run(plan, FaultSchedule.storm(plan, command.faults), progress)),
-        KILLS((command, plan, progress) -> LeaderFailoverScenario.run(plan, progress)),
-        LAPSE((command, plan, progress) -> MassExpiryScenario.run(plan, command.dying, progress)),
-        MEMBERS((command, plan, progress) -> MembershipScenario.run(
-                plan, new MembershipScenario.Size(command.rate, command.leases, command.shortForm), progress));
-
-        private final Runner run;
-
-        ScenarioName(Runner run) {
-            this.run = run;
-        }
+        LEADER,
+        OUTAGE,
+        CHURN,
+        POWER,
+        PARTIAL_POWER,
+        DAMAGE,
+        WATCH,
+        STORM,
+        KILLS,
+        LAPSE,
+        MEMBERS;
 
         @Override
         public String toString() {
@@ -70,16 +61,11 @@ public final class FaultsCommand implements Callable<Integer> {
         }
     }
 
-    private interface Runner {
-        RobustnessReport of(FaultsCommand command, RobustnessPlan plan, Consumer<String> progress);
-    }
-
     @Option(names = "--seed", description = "The seed of all random choices. Default: random, and printed.")
     private @Nullable Long seed;
 
     @Option(
             names = "--scenario",
-            defaultValue = "leader",
             description = {
                 "leader: kills, pauses and isolations of the leader at random moments.",
                 "outage: all nodes down for three times the longest TTL.",
@@ -92,64 +78,42 @@ public final class FaultsCommand implements Callable<Integer> {
                 "kills: repeated leader kills; measures how long writes are unavailable.",
                 "lapse: a mass expiry of leases, without and with self-preservation.",
                 "members: membership changes, restarts, leadership transfers and a backup, without a failed request;",
-                "the backup is then restored to one and to five nodes.",
-                "Default: ${DEFAULT-VALUE}"
+                "the backup is then restored to one and to five nodes."
             })
     private ScenarioName scenario = ScenarioName.LEADER;
 
     @Option(names = "--kills", description = "Leader kills. Default: 30, or 100 in the kills scenario.")
     private @Nullable Integer kills;
 
-    @Option(names = "--pauses", defaultValue = "30", description = "Leader pauses. Default: ${DEFAULT-VALUE}")
-    private int pauses;
+    @Option(names = "--pauses", description = "Leader pauses.")
+    private int pauses = 30;
 
-    @Option(names = "--isolations", defaultValue = "30", description = "Leader isolations. Default: ${DEFAULT-VALUE}")
-    private int isolations;
+    @Option(names = "--isolations", description = "Leader isolations.")
+    private int isolations = 30;
 
-    @Option(
-            names = "--cuts",
-            defaultValue = "30",
-            description = "Power cuts (power, partial-power). Default: ${DEFAULT-VALUE}")
-    private int cuts;
+    @Option(names = "--cuts", description = "Power cuts (power, partial-power).")
+    private int cuts = 30;
 
-    @Option(
-            names = "--faults",
-            defaultValue = "60",
-            description = "Faults to inject (storm, damage). Default: ${DEFAULT-VALUE}")
-    private int faults;
+    @Option(names = "--faults", description = "Faults to inject (storm, damage).")
+    private int faults = 60;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "120",
-            description = "Duration of the run (churn, watch). Default: ${DEFAULT-VALUE}")
-    private int seconds;
+    @Option(names = "--seconds", description = "Duration of the run (churn, watch).")
+    private int seconds = 120;
 
-    @Option(names = "--nodes", defaultValue = "3", description = "Cluster size, 3 or 5. Default: ${DEFAULT-VALUE}")
-    private int nodes;
+    @Option(names = "--nodes", description = "Cluster size, 3 or 5.")
+    private int nodes = 3;
 
-    @Option(
-            names = "--rate",
-            defaultValue = "500",
-            description = "Registrations per second (members). Default: ${DEFAULT-VALUE}")
-    private int rate;
+    @Option(names = "--rate", description = "Registrations per second (members).")
+    private int rate = 500;
 
-    @Option(
-            names = "--leases",
-            defaultValue = "10000",
-            description = "Leases renewed throughout the run (members). Default: ${DEFAULT-VALUE}")
-    private int leases;
+    @Option(names = "--leases", description = "Leases renewed throughout the run (members).")
+    private int leases = 10_000;
 
-    @Option(
-            names = "--dying",
-            defaultValue = "100000",
-            description = "Leases that expire at once (lapse). Default: ${DEFAULT-VALUE}")
-    private int dying;
+    @Option(names = "--dying", description = "Leases that expire at once (lapse).")
+    private int dying = 100_000;
 
-    @Option(
-            names = "--pace",
-            defaultValue = "1",
-            description = "Rate multiplier of the per-node readers and writers, 1 to 20. Default: ${DEFAULT-VALUE}")
-    private int pace;
+    @Option(names = "--pace", description = "Rate multiplier of the per-node readers and writers, 1 to 20.")
+    private int pace = 1;
 
     @Option(
             names = "--secure",
@@ -176,17 +140,13 @@ public final class FaultsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (secure
-                && !EnumSet.of(
-                                ScenarioName.LEADER,
-                                ScenarioName.OUTAGE,
-                                ScenarioName.CHURN,
-                                ScenarioName.POWER,
-                                ScenarioName.PARTIAL_POWER,
-                                ScenarioName.DAMAGE,
-                                ScenarioName.STORM)
+                && Set.of(ScenarioName.WATCH, ScenarioName.KILLS, ScenarioName.LAPSE, ScenarioName.MEMBERS)
                         .contains(scenario)) {
             throw new ParameterException(
                     spec.commandLine(), "--secure is only supported by the scenarios " + SECURE_SCENARIOS);
+        }
+        if (kills() < 0 || pauses < 0 || isolations < 0) {
+            throw new ParameterException(spec.commandLine(), "--kills, --pauses and --isolations must be 0 or more");
         }
         PrintStream out = System.out;
         long theSeed = seed == null ? new Random().nextInt(1_000_000) : seed;
@@ -194,24 +154,52 @@ public final class FaultsCommand implements Callable<Integer> {
         NodeJvmCommand shipped = NodeJvmCommand.ofCheckout(Path.of(System.getProperty("registry-bench.checkout", ".")));
         // The {@code lapse} scenario never restarts a node and measures timing, so it uses the production JVM flags.
         NodeJvmCommand nodeJava = scenario == ScenarioName.LAPSE ? shipped : shipped.withFastStartFlags();
-        RobustnessPlan plan = RobustnessPlan.of(theSeed, nodeJava, theDirectory)
-                .withNodes(nodes)
-                .withPace(pace)
-                .withSecure(secure)
-                .withFaults(kills(), pauses, isolations);
-        String rerunCommand = rerunCommand(theSeed);
+        RobustnessPlan plan = RobustnessPlan.of(theSeed, nodes, pace, nodeJava, theDirectory);
         out.println("seed " + theSeed);
         long startNanos = System.nanoTime();
-        RobustnessReport report = scenario.run.of(
-                this, plan, line -> out.printf("%7.1f s  %s%n", (System.nanoTime() - startNanos) / 1e9, line));
+        RobustnessReport report = run(secure ? plan.with(Mode.SECURE) : plan);
         out.printf("%nafter %.0f s:%n%s", (System.nanoTime() - startNanos) / 1e9, report.text());
-        out.println("again: " + rerunCommand);
+        out.println("again: " + System.getProperty("registry-bench.program", "registry-bench") + " faults --seed "
+                + theSeed + (scenario == ScenarioName.LEADER ? "" : " --scenario " + scenario) + scenarioOptions()
+                + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : ""));
         if (report.isClean() && !keep && directory == null) {
             DirectoryTree.delete(theDirectory);
         } else {
             out.println("kept: " + theDirectory);
         }
         return report.isClean() ? 0 : 1;
+    }
+
+    private RobustnessReport run(RobustnessPlan plan) {
+        return switch (scenario) {
+            case LEADER ->
+                new FaultScheduleRunner(plan.with(Mode.HTTP_WRITERS), FaultSchedule.leader(kills(), pauses, isolations))
+                        .run();
+            case OUTAGE -> new FaultScheduleRunner(plan, FaultSchedule.outage()).run();
+            case CHURN -> new LeaderChurnScenario(plan, duration()).run();
+            case POWER -> new PowerLossScenario(plan, cuts).run();
+            case PARTIAL_POWER -> new FaultScheduleRunner(plan, FaultSchedule.power(cuts)).run();
+            case DAMAGE -> new FileCorruptionScenario(plan, faults).run();
+            case WATCH -> new WatchScenario(plan, duration()).run();
+            case STORM -> new FaultScheduleRunner(plan, FaultSchedule.storm(plan, faults)).run();
+            case KILLS -> new LeaderFailoverScenario(plan, kills()).run();
+            case LAPSE -> MassExpiryScenario.runBoth(plan, dying);
+            case MEMBERS -> new MembershipScenario(plan, new MembershipScenario.Size(rate, leases, shortForm)).run();
+        };
+    }
+
+    /** Returns the options that size the selected scenario, for the command that repeats the run. */
+    private String scenarioOptions() {
+        return switch (scenario) {
+            case LEADER -> " --kills %d --pauses %d --isolations %d".formatted(kills(), pauses, isolations);
+            case OUTAGE -> "";
+            case POWER, PARTIAL_POWER -> " --cuts " + cuts;
+            case STORM, DAMAGE -> " --faults " + faults;
+            case CHURN, WATCH -> " --seconds " + seconds;
+            case KILLS -> " --kills " + kills();
+            case LAPSE -> " --dying " + dying;
+            case MEMBERS -> " --rate %d --leases %d%s".formatted(rate, leases, shortForm ? " --short" : "");
+        };
     }
 
     private int kills() {
@@ -223,31 +211,5 @@ public final class FaultsCommand implements Callable<Integer> {
             throw new IllegalArgumentException("seconds: " + seconds + " (expected: >= 1)");
         }
         return Duration.ofSeconds(seconds);
-    }
-
-    private String rerunCommand(long theSeed) {
-        String more = scenario == ScenarioName.LEADER
-                ? " --kills %d --pauses %d --isolations %d".formatted(kills(), pauses, isolations)
-                : " --scenario " + scenario;
-        if (scenario == ScenarioName.POWER || scenario == ScenarioName.PARTIAL_POWER) {
-            more += " --cuts " + cuts;
-        }
-        if (scenario == ScenarioName.STORM || scenario == ScenarioName.DAMAGE) {
-            more += " --faults " + faults;
-        }
-        if (scenario == ScenarioName.CHURN || scenario == ScenarioName.WATCH) {
-            more += " --seconds " + seconds;
-        }
-        if (scenario == ScenarioName.KILLS) {
-            more += " --kills " + kills();
-        }
-        if (scenario == ScenarioName.LAPSE) {
-            more += " --dying " + dying;
-        }
-        if (scenario == ScenarioName.MEMBERS) {
-            more += " --rate %d --leases %d%s".formatted(rate, leases, shortForm ? " --short" : "");
-        }
-        return System.getProperty("registry-bench.program", "registry-bench") + " faults --seed " + theSeed + more
-                + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : "");
     }
 }

@@ -1,26 +1,21 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.robustness.harness.ClusterUnderLoad;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.RecordedWorkload;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessReport;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.bench.robustness.storage.FileCorruptor;
+import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.function.Consumer;
 
 /**
  * The {@code damage} scenario: corrupts one file of one node at a time, while other nodes are down or partitioned. The corrupted node is
  * always restarted within its round, so that undetected corruption cannot accumulate on a majority.
  */
-final class FileCorruptionScenario implements StorageFaultRunner.Faults {
+final class FileCorruptionScenario extends StorageFaultScenario {
     /** Long enough for several elections, in which a node that lost log entries must not vote. */
     private static final Duration ELECTIONS = Duration.ofSeconds(4);
 
@@ -50,38 +45,20 @@ final class FileCorruptionScenario implements StorageFaultRunner.Faults {
             Schedule.OTHERS_ABSENT,
             Schedule.RUNNING);
 
-    private final ClusterUnderLoad cluster;
-    private final RecordedWorkload load;
-    private final int faults;
-    private final SplittableRandom random;
-    private final FileCorruptor damage;
-    private final Consumer<String> progress;
+    private final FileCorruptor damage = new FileCorruptor(random.split());
 
-    private FileCorruptionScenario(ClusterUnderLoad cluster, int faults, long seed, Consumer<String> progress) {
-        this.cluster = cluster;
-        this.load = cluster.workload().recorded();
-        this.faults = faults;
-        this.random = new SplittableRandom(seed);
-        this.damage = new FileCorruptor(random.split());
-        this.progress = progress;
-    }
-
-    static RobustnessReport run(RobustnessPlan plan, int faults, Consumer<String> progress) {
-        return StorageFaultRunner.run(
-                plan,
-                FaultSchedule.damage(faults),
-                progress,
-                (scenario, cluster) -> new FileCorruptionScenario(cluster, faults, plan.seed(), progress));
+    FileCorruptionScenario(RobustnessPlan plan, int faults) {
+        super(plan, FaultSchedule.damage(faults));
     }
 
     @Override
-    public void inject(int number) {
-        load.awaitWrites(WRITES);
+    void inject(int number, int faults) {
+        load().awaitWrites(WRITES);
         Schedule schedule = ORDER.get((number - 1) % ORDER.size());
         if (schedule != Schedule.LAST_COPY_ABSENT) {
             awaitSnapshots(); // closed segments exist already, because every new term closes one
         }
-        progress.accept(number + " of " + faults + ": " + schedule.text);
+        progress(number + " of " + faults + ": " + schedule.text);
         switch (schedule) {
             case LAST_COPY_ABSENT -> corruptWithLastCopyAbsent();
             case OTHERS_ABSENT -> corruptWithOthersAbsent(false);
@@ -95,13 +72,13 @@ final class FileCorruptionScenario implements StorageFaultRunner.Faults {
      * becomes unreachable, and C returns. If B voted, B and C would elect a leader without these writes.
      */
     private void corruptWithLastCopyAbsent() {
-        List<String> lagging = followers().subList(0, minority());
+        List<String> lagging = followers().subList(0, plan.minority());
         List<String> complete = SeededShuffle.shuffled(cluster.nodes(), random);
         complete.removeAll(lagging);
         String victim = complete.remove(0);
-        long index = load.history().lastLogIndex();
+        long index = load().history().lastLogIndex();
         Runnable laggingReturn = makeUnreachable(lagging);
-        load.awaitWrites(WRITES);
+        load().awaitWrites(WRITES);
         cluster.kill(List.of(victim));
         Runnable completeReturn = makeUnreachable(complete);
         log(victim, damage.corruptLogBefore(cluster.dataDirectory(victim), index));
@@ -117,12 +94,12 @@ final class FileCorruptionScenario implements StorageFaultRunner.Faults {
         List<String> nodes = SeededShuffle.shuffled(cluster.nodes(), random);
         String victim = nodes.get(0);
         boolean allPresent = whileRunning && random.nextBoolean();
-        Runnable othersReturn = makeUnreachable(nodes.subList(1, allPresent ? 1 : 1 + minority()));
-        load.awaitWrites(WRITES);
+        Runnable othersReturn = makeUnreachable(nodes.subList(1, allPresent ? 1 : 1 + plan.minority()));
+        load().awaitWrites(WRITES);
         if (whileRunning) {
             cluster.expectExit(victim);
             log(victim, damage.corruptAnyFile(cluster.dataDirectory(victim), false));
-            cluster.sleep(Duration.ofMillis(random.nextInt(2_000)));
+            Polling.sleep(Duration.ofMillis(random.nextInt(2_000)));
             cluster.kill(List.of(victim));
         } else {
             cluster.kill(List.of(victim));
@@ -140,7 +117,7 @@ final class FileCorruptionScenario implements StorageFaultRunner.Faults {
     private void corruptFollower() {
         String victim = followers().get(0);
         cluster.kill(List.of(victim));
-        load.awaitWrites(WRITES); // proves that the others have all that the victim acknowledged
+        load().awaitWrites(WRITES); // proves that the others have all that the victim acknowledged
         log(
                 victim,
                 random.nextBoolean()
@@ -169,12 +146,13 @@ final class FileCorruptionScenario implements StorageFaultRunner.Faults {
 
     private void awaitSnapshots() {
         for (String node : cluster.nodes()) {
-            if (!Polling.until(() -> cluster.poller()
-                    .status(node)
-                    .filter(status -> status.getSnapshotIndex() > 0)
-                    .isPresent())) {
-                throw new IllegalStateException(node + " does not take a snapshot");
-            }
+            Polling.await(
+                    "a snapshot of " + node,
+                    () -> cluster.poller()
+                                    .status(node)
+                                    .map(StatusResponse::getSnapshotIndex)
+                                    .orElse(0L)
+                            > 0);
         }
     }
 
@@ -187,8 +165,8 @@ final class FileCorruptionScenario implements StorageFaultRunner.Faults {
 
     /** Gives the reachable nodes time to elect a leader and, if they do, to acknowledge writes. */
     private void allowElections() {
-        long startNanos = load.history().nanos();
-        Polling.until(ELECTIONS, () -> load.history().lastWriteCallNanos() > startNanos);
+        long startNanos = load().history().nanos();
+        Polling.until(ELECTIONS, () -> load().history().lastWriteCallNanos() > startNanos);
     }
 
     private List<String> followers() {
@@ -198,18 +176,12 @@ final class FileCorruptionScenario implements StorageFaultRunner.Faults {
         return nodes;
     }
 
-    private int minority() {
-        return (cluster.nodes().size() - 1) / 2;
-    }
-
     private void log(String node, String event) {
-        progress.accept("  " + node + ": " + event);
+        progress("  " + node + ": " + event);
     }
 
     @Override
-    public Map<String, String> counts() {
-        Map<String, String> counts = new LinkedHashMap<>();
-        damage.counts().forEach((type, times) -> counts.put("  " + type, Integer.toString(times)));
-        return counts;
+    Map<String, Integer> counts() {
+        return damage.counts();
     }
 }

@@ -1,11 +1,10 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessReport;
-import io.serviceregistry.bench.robustness.harness.ScenarioHarness;
+import io.serviceregistry.bench.robustness.harness.Scenario;
 import io.serviceregistry.bench.robustness.workload.ExpiringLeases;
 import io.serviceregistry.bench.robustness.workload.RenewalLatencyProbe;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
@@ -14,13 +13,8 @@ import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 
@@ -29,7 +23,7 @@ import java.util.stream.LongStream;
  * instances must be removed within two seconds after their removal delay. With it, they must be served and marked as preserved for the
  * maximum period, counted from their expiry, and be removed soon afterwards. Other leases are renewed throughout, and must not expire.
  */
-public final class MassExpiryScenario {
+public final class MassExpiryScenario extends Scenario {
     private static final int LIVE_LEASES = 1_000;
     private static final long LIVE_INSTANCES = LIVE_LEASES + 1; // plus the instance of the renewal probe
 
@@ -49,65 +43,46 @@ public final class MassExpiryScenario {
     private static final long RELEASE_DELAY_MILLIS = 2_000; // the leader checks the period once per second
     private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
-    private final RobustnessPlan plan;
     private final int leases;
     private final Duration preservation;
     private final long retentionMillis;
     private final long slackMillis;
     private final String name;
     private final MonitoredCluster cluster;
-    private final Consumer<String> progress;
-    private final SplittableRandom random;
-    private final List<Violation> violations = new ArrayList<>();
-    private final Map<String, String> counts = new LinkedHashMap<>();
     private int preservedResponses;
 
-    private MassExpiryScenario(
-            RobustnessPlan plan, String name, int leases, Duration preservation, Consumer<String> progress) {
-        this.plan = plan;
+    private MassExpiryScenario(RobustnessPlan plan, int leases, Duration preservation) {
+        super(plan);
         this.leases = leases;
         this.preservation = preservation;
         this.retentionMillis = preservation.isZero() ? ExpiringLeases.REMOVE_AFTER.toMillis() : preservation.toMillis();
         // With self-preservation, both the expiry and the later removal may be late.
         this.slackMillis = preservation.isZero() ? SLACK_MILLIS : 2 * SLACK_MILLIS + RELEASE_DELAY_MILLIS;
-        this.name = name;
+        this.name = preservation.isZero() ? "without self-preservation" : "with self-preservation";
         this.cluster = new MonitoredCluster(plan);
-        this.progress = progress;
-        this.random = new SplittableRandom(plan.seed());
     }
 
     /**
-     * Runs the scenario without and with self-preservation, like {@link FaultScheduleRunner#run}. Ignores the fault counts of the plan.
+     * Runs the scenario without and with self-preservation.
      *
      * @param leases the number of leases that expire, ten per service
      */
-    public static RobustnessReport run(RobustnessPlan plan, int leases, Consumer<String> progress) {
-        List<Violation> violations = new ArrayList<>();
-        Map<String, String> counts = new LinkedHashMap<>();
-        for (MassExpiryScenario run : List.of(
-                new MassExpiryScenario(
-                        plan.inSubdirectory("ungoverned").withSettings("storm:\n  percent: 100\n"),
-                        "without self-preservation",
-                        leases,
-                        Duration.ZERO,
-                        progress),
-                new MassExpiryScenario(
-                        plan.inSubdirectory("governed")
-                                .withSettings("storm:\n  max-hold: " + PRESERVATION.toSeconds() + "s\n"),
-                        "with self-preservation",
-                        leases,
-                        PRESERVATION,
-                        progress))) {
-            RobustnessReport report = ScenarioHarness.runWithCleanup(run.plan, run.cluster::close, run::report);
-            violations.addAll(report.violations());
-            report.counts().forEach((what, value) -> counts.put(run.name + ": " + what, value));
+    public static RobustnessReport runBoth(RobustnessPlan plan, int leases) {
+        RobustnessPlan without = plan.inSubdirectory("ungoverned").plusSettings("storm:\n  percent: 100\n");
+        RobustnessPlan with =
+                plan.inSubdirectory("governed").plusSettings("storm:\n  max-hold: " + PRESERVATION.toSeconds() + "s\n");
+        RobustnessReport both = new RobustnessReport();
+        for (MassExpiryScenario each : List.of(
+                new MassExpiryScenario(without, leases, Duration.ZERO),
+                new MassExpiryScenario(with, leases, PRESERVATION))) {
+            both.append(each.name + ": ", each.run());
         }
-        return new RobustnessReport(violations, List.of(), counts);
+        return both;
     }
 
-    private RobustnessReport report() {
-        progress.accept(name + ": starting " + plan.nodes() + " nodes");
-        cluster.start();
+    @Override
+    protected void execute() {
+        start(cluster);
         List<String> addresses = cluster.addresses();
         try (AutoRenewedInstances live = new AutoRenewedInstances("living", 10, cluster.cluster());
                 RegistryClient client =
@@ -115,34 +90,33 @@ public final class MassExpiryScenario {
                 RenewalLatencyProbe probe = new RenewalLatencyProbe(cluster.calls(), client)) {
             live.register(LIVE_LEASES, List.of(Duration.ofSeconds(15)));
             live.watch();
-            progress.accept(name + ": warming up");
+            progress(name + ": warming up");
             warmUp(addresses);
-            progress.accept(name + ": registering " + leases + " leases");
+            progress(name + ": registering " + leases + " leases");
             Duration ttl = BASE_TTL.plus(TTL_PER_THOUSAND.multipliedBy(leases / 1_000));
             ExpiringLeases expiring = new ExpiringLeases(leases, ttl, addresses, plan.seed());
             expiring.renewForTheLastTime(cluster.calls().get(0));
-            progress.accept(name + ": " + expiring.count() + " leases will expire within "
+            progress(name + ": " + expiring.count() + " leases will expire within "
                     + (expiring.lastExpiryMillis() - expiring.firstExpiryMillis()) + " ms of registry time");
-            awaitTime(expiring.firstExpiryMillis() - SLACK_MILLIS);
+            Polling.await(
+                    "registry time to advance",
+                    () -> registryTimeMillis() >= expiring.firstExpiryMillis() - SLACK_MILLIS);
             probe.resetStatistics();
             awaitRemoval(expiring);
             probe.close();
-            violations.addAll(live.violations());
-            counts.put("renewals of live leases meanwhile", probe.latency() + "; others: " + probe.otherOutcomes());
-            counts.put(
+            report.addAll(live.violations());
+            report.count("renewals of live leases meanwhile", probe.summary());
+            report.count(
                     "expiries of " + LIVE_LEASES + " live leases",
-                    Integer.toString(live.violations().size()));
+                    live.violations().size());
         }
-        violations.addAll(cluster.digests().violations());
-        return new RobustnessReport(violations, List.of(), counts);
+        report.addAll(cluster.digests().violations());
     }
 
     private void warmUp(List<String> addresses) {
         ExpiringLeases unused =
                 new ExpiringLeases(Math.min(leases, MAX_WARM_UP_LEASES), WARM_UP_TTL, addresses, plan.seed());
-        if (!Polling.until(this::onlyLiveRemain)) {
-            throw new IllegalStateException("the expired warm-up instances were not removed");
-        }
+        Polling.await("the removal of the expired warm-up instances", this::onlyLiveRemain);
     }
 
     /** Returns true if every node has removed all instances except for those that are still renewed. */
@@ -161,11 +135,11 @@ public final class MassExpiryScenario {
             long timeMillis = registryTimeMillis();
             if (!firstGone[0] && least < expiring.count() + LIVE_INSTANCES) {
                 firstGone[0] = true;
-                counts.put(
+                report.count(
                         "first removed after TTL and " + retentionName(),
                         (timeMillis - expiring.firstExpiryMillis() - retentionMillis) + " ms");
                 if (timeMillis < expiring.firstExpiryMillis() + retentionMillis) {
-                    violations.add(new Violation("NoEarlyExpiry", "instances were removed before they were due"));
+                    report.violated("NoEarlyExpiry", "instances were removed before they were due");
                 }
             }
             if (!preservation.isZero() && !firstGone[0] && timeMillis > expiring.lastExpiryMillis() + SLACK_MILLIS) {
@@ -175,13 +149,12 @@ public final class MassExpiryScenario {
             return onlyLiveRemain();
         });
         long lateMillis = registryTimeMillis() - boundMillis;
-        counts.put("all removed from all nodes after TTL and " + retentionName(), lateMillis + " ms");
-        counts.put("responses checked during self-preservation", Integer.toString(preservedResponses));
+        report.count("all removed from all nodes after TTL and " + retentionName(), lateMillis + " ms");
+        report.count("responses checked during self-preservation", preservedResponses);
         if (!gone || lateMillis > slackMillis) {
-            violations.add(new Violation(
+            report.violated(
                     "EventualExpiry",
-                    "the removal of expired instances is late by " + lateMillis + " ms; bound: " + slackMillis
-                            + " ms"));
+                    "the removal of expired instances is late by " + lateMillis + " ms; bound: " + slackMillis + " ms");
         }
     }
 
@@ -194,22 +167,15 @@ public final class MassExpiryScenario {
      * end of self-preservation, when instances may already be removed.
      */
     private void checkPreserved(ExpiringLeases expiring) {
-        SingleNodeClient node = cluster.calls().get(random.nextInt(plan.nodes()));
+        SingleNodeClient node = any(cluster.calls());
         DiscoverResponse response = expiring.discoverRandomService(node, random);
         boolean stillHeld =
                 response.getHeader().getRegistryTimeMillis() < expiring.firstExpiryMillis() + preservation.toMillis();
         if (stillHeld) {
             preservedResponses++;
             if (!ExpiringLeases.isFullyPreserved(response)) {
-                violations.add(new Violation(
-                        "StormGovernor", node.node() + " does not return the preserved instances: " + response));
+                report.violated("StormGovernor", node.node() + " does not return the preserved instances: " + response);
             }
-        }
-    }
-
-    private void awaitTime(long registryTimeMillis) {
-        if (!Polling.until(() -> registryTimeMillis() >= registryTimeMillis)) {
-            throw new IllegalStateException("registry time does not advance");
         }
     }
 

@@ -1,31 +1,24 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
-import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.robustness.harness.ReconfigurableCluster;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessReport;
-import io.serviceregistry.bench.robustness.harness.ScenarioHarness;
+import io.serviceregistry.bench.robustness.harness.Scenario;
 import io.serviceregistry.bench.robustness.workload.DefaultClientWorkload;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
+import io.serviceregistry.client.BackupSummary;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.Polling;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The {@code members} scenario: routine operations on a cluster under load. It adds two nodes, removes two original nodes, replaces a lost
@@ -33,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * failed request, lost write or expired lease. The backup must restore to the state at its revision on one and on five nodes, and any
  * flipped bit in it must be detected.
  */
-public final class MembershipScenario {
+public final class MembershipScenario extends Scenario {
     private static final Duration TTL = Duration.ofSeconds(15);
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(2);
 
@@ -73,95 +66,73 @@ public final class MembershipScenario {
         }
     }
 
-    private final RobustnessPlan plan;
     private final Size size;
-    private final Consumer<String> progress;
-    private final Random random;
     private final ReconfigurableCluster cluster;
     private final AutoRenewedInstances leases;
     private final DefaultClientWorkload load;
     private final ScheduledExecutorService progressTimer = Executors.newSingleThreadScheduledExecutor();
-    private final List<Violation> violations = new ArrayList<>();
-    private final Map<String, String> counts = new LinkedHashMap<>();
     private long failuresBefore;
-    private volatile @Nullable BackupRestoreCheck restored;
 
-    private MembershipScenario(RobustnessPlan plan, Size size, Consumer<String> progress) {
-        this.plan = plan;
+    public MembershipScenario(RobustnessPlan plan, Size size) {
+        super(plan);
         this.size = size;
-        this.progress = progress;
-        this.random = new Random(plan.seed());
-        this.cluster = new ReconfigurableCluster(
-                new RegistryCluster(plan.nodes(), plan.directory(), plan.java(), plan.settings()));
+        this.cluster = new ReconfigurableCluster(plan.newCluster(NodeEnvironment.LOOPBACK));
         this.leases = new AutoRenewedInstances("leases", 10, cluster.cluster());
         this.load = new DefaultClientWorkload(cluster.addresses(), size.rate(), plan.seed());
     }
 
-    /** Runs the scenario, like {@link FaultScheduleRunner#run}. Ignores the fault counts of the plan. */
-    public static RobustnessReport run(RobustnessPlan plan, Size size, Consumer<String> progress) {
-        MembershipScenario run = new MembershipScenario(plan, size, progress);
-        return ScenarioHarness.runWithCleanup(plan, run::close, () -> {
-            progress.accept("starting " + plan.nodes() + " nodes, with logs and data in " + plan.directory());
-            return run.runAll();
-        });
-    }
-
-    private RobustnessReport runAll() {
-        cluster.start();
-        progress.accept("registering " + size.leases() + " auto-renewed instances");
+    @Override
+    protected void execute() {
+        onClose(this::closeSource);
+        start(cluster);
+        progress("registering " + size.leases() + " auto-renewed instances");
         leases.register(size.leases(), List.of(TTL));
         leases.startChecking(Map.of());
         leases.watch();
         load.start();
         var unused = progressTimer.scheduleAtFixedRate(
-                () -> progress.accept("  " + load.summary()), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
-        Optional<ReferenceBackup> backup = catchAsViolation(this::operate);
+                () -> progress("  " + load.summary()), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
+        List<ReferenceBackup> backups = new ArrayList<>();
+        catchAsViolation(() -> {
+            changeMembers();
+            ReferenceBackup backup = backUp();
+            restartAll();
+            transferLeadership();
+            verify();
+            backups.add(backup);
+        });
         collectResults();
         closeSource();
-        backup.ifPresent(taken -> catchAsViolation(() -> restore(taken)));
-        return new RobustnessReport(violations, List.of(), counts);
+        backups.forEach(backup -> catchAsViolation(() -> restore(backup)));
     }
 
-    /** Performs all cluster operations while the workload runs, and returns the backup taken. */
-    private ReferenceBackup operate() {
-        changeMembers();
-        ReferenceBackup backup = backUp();
-        restartAll();
-        transferLeadership();
-        verify();
-        return backup;
-    }
-
-    private <T> Optional<T> catchAsViolation(Supplier<T> part) {
+    private void catchAsViolation(Runnable part) {
         try {
-            return Optional.of(part.get());
+            part.run();
         } catch (IllegalStateException e) {
-            violations.add(new Violation("Availability", String.valueOf(e.getMessage())));
-            return Optional.empty();
+            report.violated("Availability", String.valueOf(e.getMessage()));
         }
     }
 
     /** Adds the violations and statistics of the workload and the cluster to the report. */
     private void collectResults() {
-        violations.addAll(load.violations());
-        violations.addAll(leases.violations());
-        violations.addAll(cluster.digests().violations());
-        counts.putAll(load.counts());
-        counts.put("auto-renewed leases", Integer.toString(size.leases()));
-        counts.put("  renewals", Long.toString(leases.renewals()));
-        counts.put(
-                "terms with a leader",
-                Integer.toString(cluster.poller().termsWithLeader()) + " since the last membership change");
-        counts.put("digests compared", Long.toString(cluster.digests().compared()));
+        load.addTo(report);
+        report.addAll(leases.violations());
+        report.addAll(cluster.digests().violations());
+
+        report.count("auto-renewed leases", size.leases());
+        report.count("  renewals", leases.renewals());
+        report.count("terms with a leader", cluster.poller().termsWithLeader() + " since the last membership change");
+        report.count("digests compared", cluster.digests().compared());
     }
 
     private void changeMembers() {
         List<String> first = new ArrayList<>(cluster.nodes());
         for (int i = 0; i < 2; i++) {
-            during("a new node joins", () -> progress.accept("  " + cluster.addNode() + " is a voter"));
+            during("a new node joins", () -> progress("  " + cluster.addNode() + " is a voter"));
         }
-        progress.accept("waiting until the clients have discovered the new nodes");
-        sleep(MEMBER_DISCOVERY_TIME);
+        progress("waiting until the clients have discovered the new nodes");
+        Polling.sleep(MEMBER_DISCOVERY_TIME);
         for (int i = 0; i < 2; i++) {
             String leaves = first.remove(random.nextInt(first.size()));
             during(leaves + " is removed", () -> cluster.remove(leaves));
@@ -181,35 +152,28 @@ public final class MembershipScenario {
                 () -> taken[0] =
                         ReferenceBackup.take(cluster.cluster().address(follower), file, cluster.digests(), random));
         ReferenceBackup backup = taken[0];
-        counts.put("backups of a follower under load", Integer.toString(backup.attempts()));
-        counts.put(
+        report.count("backups of a follower under load", backup.attempts());
+        BackupSummary summary = backup.summary();
+        report.count(
                 "  the last of them",
                 "%,d instances, %,d bytes, revision %d"
-                        .formatted(
-                                backup.summary().instances(),
-                                backup.summary().bytes(),
-                                backup.summary().revision()));
+                        .formatted(summary.instances(), summary.bytes(), summary.revision()));
         return backup;
     }
 
-    /** Checks that corruption of the backup is detected, restores it to new clusters, and returns the number of restored nodes. */
-    private int restore(ReferenceBackup backup) {
-        progress.accept("flipping bits of the backup");
-        BackupCorruptionCheck damage = BackupCorruptionCheck.of(backup.file(), random);
-        violations.addAll(damage.violations());
-        counts.put(
-                "  bits flipped, not detected",
-                damage.flips() + ", " + damage.violations().size());
+    /** Checks that corruption of the backup is detected, and restores it to new clusters. */
+    private void restore(ReferenceBackup backup) {
+        progress("flipping bits of the backup");
+        BackupCorruptionCheck.run(backup.file(), random, report);
         for (int clusterSize : RESTORED_SIZES) {
-            progress.accept("restoring it to " + clusterSize + (clusterSize == 1 ? " node" : " nodes"));
-            try (BackupRestoreCheck next = new BackupRestoreCheck(plan, backup, clusterSize)) {
-                restored = next;
-                violations.addAll(next.run());
+            progress("restoring it to " + clusterSize + (clusterSize == 1 ? " node" : " nodes"));
+            try (BackupRestoreCheck next = new BackupRestoreCheck(plan, backup, clusterSize, report)) {
+                onClose(next::close);
+                next.run();
             }
         }
         int nodes = RESTORED_SIZES.stream().mapToInt(Integer::intValue).sum();
-        counts.put("  nodes restored and verified", Integer.toString(nodes));
-        return nodes;
+        report.count("  nodes restored and verified", nodes);
     }
 
     private void restartAll() {
@@ -220,7 +184,7 @@ public final class MembershipScenario {
                         () -> cluster.stopAndStart(node));
             }
         }
-        counts.put("rolling restarts of all nodes", Integer.toString(size.rollingRestarts()));
+        report.count("rolling restarts of all nodes", size.rollingRestarts());
     }
 
     private void transferLeadership() {
@@ -230,73 +194,61 @@ public final class MembershipScenario {
         while (endNanos - System.nanoTime() > 0) {
             long nextNanos = System.nanoTime() + TRANSFER_INTERVAL.toNanos();
             var error = cluster.transferLeadership();
-            error.ifPresent(why -> progress.accept("leadership transfer failed: " + why));
+            error.ifPresent(why -> progress("leadership transfer failed: " + why));
             moved += error.isEmpty() ? 1 : 0;
             rejected += error.isEmpty() ? 0 : 1;
             reportFailures("leadership transfer " + (moved + rejected));
-            sleep(Duration.ofNanos(Math.max(0, nextNanos - System.nanoTime())));
+            Polling.sleepUntil(nextNanos);
         }
-        counts.put("leadership transfers: succeeded, failed", moved + ", " + rejected);
+        report.count("leadership transfers: succeeded, failed", moved + ", " + rejected);
     }
 
     private void during(String what, Runnable change) {
-        progress.accept(what);
+        progress(what);
         long startNanos = System.nanoTime();
         change.run();
-        progress.accept(
-                "  healthy again after %.1f s, %s".formatted((System.nanoTime() - startNanos) / 1e9, load.summary()));
+        progress("  healthy again after %.1f s, %s".formatted(secondsSince(startNanos), load.summary()));
         reportFailures(what);
-        sleep(size.betweenChanges());
+        Polling.sleep(size.betweenChanges());
     }
 
     private void reportFailures(String what) {
         long failures = load.failures();
         if (failures > failuresBefore) {
-            progress.accept("  FAILED: " + (failures - failuresBefore) + " requests during the step: " + what);
+            progress("  FAILED: " + (failures - failuresBefore) + " requests during the step: " + what);
             failuresBefore = failures;
         }
     }
 
     private void verify() {
-        progress.accept("waiting for one TTL and for the last requests");
-        sleep(TTL.plusSeconds(1)); // a lease whose renewal was lost in the last change expires by then
+        progress("waiting for one TTL and for the last requests");
+        Polling.sleep(TTL.plusSeconds(1)); // a lease whose renewal was lost in the last change expires by then
         if (!Polling.until(load::stop)) {
-            violations.add(new Violation("Availability", "some requests never completed"));
+            report.violated("Availability", "some requests never completed");
         }
         if (!Polling.until(leases::allWatchesConnected)) {
-            violations.add(new Violation("Availability", "a watch did not reconnect to the cluster"));
+            report.violated("Availability", "a watch did not reconnect to the cluster");
         }
         cluster.awaitHealthy("at the end");
-        progress.accept("verifying " + cluster.nodes());
+        progress("verifying " + cluster.nodes());
         cluster.calls().forEach(this::verify);
-        counts.put(
-                "instances verified on each node",
-                Integer.toString(load.present().size() + leases.size()));
-        cluster.awaitMatchingDigests().ifPresent(violations::add);
+        report.count("instances verified on each node", load.present().size() + leases.size());
+        cluster.checkMatchingDigests(report);
     }
 
     private void verify(SingleNodeClient node) {
-        violations.addAll(leases.verify(node.node(), node.localInstances(leases.services())));
+        report.addAll(leases.verify(node.node(), node.localInstances(leases.services())));
         Map<InstanceKey, Instance> stored = node.localInstances(DefaultClientWorkload.services());
         load.present().forEach((key, leaseId) -> {
             Instance instance = stored.get(key);
             if (instance == null || instance.getLeaseId() != leaseId) {
-                violations.add(new Violation(
-                        "AckedMeansDurable", node.node() + " does not have " + key + " with lease " + leaseId));
+                report.violated("AckedMeansDurable", node.node() + " does not have " + key + " with lease " + leaseId);
             }
         });
         stored.keySet().stream()
                 .filter(load::isDeregistered)
-                .forEach(key -> violations.add(new Violation(
-                        "AckedMeansDurable", node.node() + " still has " + key + ", which was deregistered")));
-    }
-
-    private String any(List<String> nodes) {
-        return nodes.get(random.nextInt(nodes.size()));
-    }
-
-    private static void sleep(Duration time) {
-        Polling.until(time, () -> false);
+                .forEach(key -> report.violated(
+                        "AckedMeansDurable", node.node() + " still has " + key + ", which was deregistered"));
     }
 
     private void closeSource() {
@@ -304,13 +256,5 @@ public final class MembershipScenario {
         load.close();
         cluster.close();
         leases.close();
-    }
-
-    private void close() {
-        closeSource();
-        BackupRestoreCheck last = restored;
-        if (last != null) {
-            last.close();
-        }
     }
 }

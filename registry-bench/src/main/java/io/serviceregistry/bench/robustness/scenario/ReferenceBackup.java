@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
+import java.util.random.RandomGenerator;
 
 /**
  * A backup taken from a cluster under load, with the state that restoring it must produce.
@@ -38,21 +38,17 @@ record ReferenceBackup(Path file, BackupSummary summary, Map<InstanceKey, Instan
      * @param address the address of the node to back up
      * @param digests the checker that collects the nodes' digests; the backup's digest is added to it
      */
-    static ReferenceBackup take(String address, Path file, DigestChecker digests, Random random) {
+    static ReferenceBackup take(String address, Path file, DigestChecker digests, RandomGenerator random) {
         try (RegistryClient client = RegistryClient.builder()
                         .name("backup")
                         .addresses(List.of(address))
                         .build();
                 RevisionHistoryWatch watch = new RevisionHistoryWatch(address, random)) {
             Files.createFile(file);
-            if (!Polling.until(() -> watch.hasReached(0))) {
-                throw new IllegalStateException("failed to start a watch on " + address);
-            }
+            Polling.await("a watch on " + address, () -> watch.hasReached(0));
             for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
                 BackupSummary summary = client.backup(file, ReadOptions.linearizable(), BackupProgress.NONE);
-                if (!Polling.until(() -> watch.hasReached(summary.revision()))) {
-                    throw new IllegalStateException("the watch did not reach revision " + summary.revision());
-                }
+                Polling.await("the watch to reach " + summary.revision(), () -> watch.hasReached(summary.revision()));
                 Optional<Map<InstanceKey, Instance>> content = watch.at(summary.revision());
                 if (content.isPresent() && Polling.until(DIGEST_WAIT, () -> digests.hasDigestAt(summary.logIndex()))) {
                     digests.add("the backup", summary.logIndex(), summary.stateDigest());

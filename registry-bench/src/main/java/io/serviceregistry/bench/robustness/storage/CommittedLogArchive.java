@@ -5,6 +5,7 @@ import io.serviceregistry.proto.log.v1.ExportEnd;
 import io.serviceregistry.proto.log.v1.ExportHeader;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import io.serviceregistry.proto.log.v1.ExportedItem;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,12 +26,10 @@ public final class CommittedLogArchive implements AutoCloseable {
     private boolean closed;
 
     public CommittedLogArchive(Path file) {
-        try {
-            out = new BufferedOutputStream(Files.newOutputStream(file));
-            ExportHeader.newBuilder().setFormat(1).setNodeId("archive").build().writeDelimitedTo(out);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        out = new BufferedOutputStream(Unchecked.get(() -> Files.newOutputStream(file)));
+        ExportHeader header =
+                ExportHeader.newBuilder().setFormat(1).setNodeId("archive").build();
+        Unchecked.run(() -> header.writeDelimitedTo(out));
     }
 
     /**
@@ -42,13 +41,10 @@ public final class CommittedLogArchive implements AutoCloseable {
         if (closed || appliedIndex < nextIndex) {
             return;
         }
-        try {
-            for (ExportedEntry entry : read(dataDirectory, appliedIndex)) {
-                ExportedItem.newBuilder().setEntry(entry).build().writeDelimitedTo(out);
-                nextIndex++;
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (ExportedEntry entry : read(dataDirectory, appliedIndex)) {
+            Unchecked.run(
+                    () -> ExportedItem.newBuilder().setEntry(entry).build().writeDelimitedTo(out));
+            nextIndex++;
         }
     }
 

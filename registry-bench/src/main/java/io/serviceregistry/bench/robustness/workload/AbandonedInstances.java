@@ -2,6 +2,7 @@ package io.serviceregistry.bench.robustness.workload;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceKey;
@@ -13,9 +14,13 @@ import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +43,7 @@ public final class AbandonedInstances implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final RandomGenerator random;
     private final List<Tracked> all = new ArrayList<>();
+    private final Map<String, Violation> violations = new ConcurrentSkipListMap<>(); // the first of each service
 
     public AbandonedInstances(RegistryCluster cluster, ScheduledExecutorService timer, RandomGenerator random) {
         this.client = cluster.client().name("dead").build();
@@ -58,35 +64,40 @@ public final class AbandonedInstances implements AutoCloseable {
                 .whenComplete((granted, failure) -> tracked.registered(granted));
     }
 
-    public synchronized int size() {
-        return all.size();
-    }
-
     /** Returns true if every instance has been removed or has failed to register. */
     public synchronized boolean allRemoved() {
         return all.stream().allMatch(Tracked::isDone);
     }
 
-    public synchronized List<Violation> violations() {
-        return all.stream().flatMap(tracked -> tracked.violations().stream()).toList();
+    /**
+     * Adds the violations and the lifetimes to a report. A lifetime in registry time ends at the last response that
+     * contained the instance.
+     */
+    public synchronized void addTo(RobustnessReport report) {
+        report.addAll(violations.values());
+        double[] wall = ratios(Tracked::wallTimeRatio);
+        report.count("abandoned instances", all.size());
+        report.count("  lifetime / (2 TTL + removal), registry time", distribution(ratios(Tracked::registryTimeRatio)));
+        report.count("  the same in wall time", distribution(wall));
+        report.count(
+                "  beyond 2 TTL + removal in wall time",
+                Arrays.stream(wall).filter(ratio -> ratio > 1).count() + " of " + wall.length);
     }
 
-    /** Returns each removed instance's lifetime in wall time, divided by two TTLs plus the removal delay, in ascending order. */
-    public synchronized double[] wallTimeRatios() {
+    private double[] ratios(ToDoubleFunction<Tracked> ratio) {
         return all.stream()
                 .filter(tracked -> tracked.removedNanos != 0)
-                .mapToDouble(Tracked::wallTimeRatio)
+                .mapToDouble(ratio)
                 .sorted()
                 .toArray();
     }
 
-    /** Like {@link #wallTimeRatios}, but in registry time, up to the last response that contained the instance. */
-    public synchronized double[] registryTimeRatios() {
-        return all.stream()
-                .filter(tracked -> tracked.removedNanos != 0)
-                .mapToDouble(Tracked::registryTimeRatio)
-                .sorted()
-                .toArray();
+    private static String distribution(double[] ascending) {
+        int size = ascending.length;
+        return size == 0
+                ? "none"
+                : "p50 %.2f, p90 %.2f, max %.2f"
+                        .formatted(ascending[size / 2], ascending[size * 9 / 10], ascending[size - 1]);
     }
 
     @Override
@@ -102,7 +113,6 @@ public final class AbandonedInstances implements AutoCloseable {
         private long lastSeenMillis;
         private volatile long removedNanos;
         private volatile boolean failed;
-        private final List<Violation> violations = new ArrayList<>();
 
         private Tracked(String service, Duration ttl, long sentNanos) {
             this.service = service;
@@ -141,11 +151,10 @@ public final class AbandonedInstances implements AutoCloseable {
                 return;
             }
             lastSeenMillis = found.header().registryTimeMillis();
-            if (lastSeenMillis - grantedMillis > boundMillis() + SLACK_MILLIS && violations.isEmpty()) {
-                violations.add(new Violation(
-                        "EventualExpiry",
-                        service + " is still registered " + (lastSeenMillis - grantedMillis)
-                                + " ms of registry time after its last renewal; bound: " + boundMillis() + " ms"));
+            if (lastSeenMillis - grantedMillis > boundMillis() + SLACK_MILLIS) {
+                String description = service + " is still registered " + (lastSeenMillis - grantedMillis)
+                        + " ms of registry time after its last renewal; bound: " + boundMillis() + " ms";
+                violations.putIfAbsent(service, new Violation("EventualExpiry", description));
             }
             schedulePoll();
         }
@@ -156,10 +165,6 @@ public final class AbandonedInstances implements AutoCloseable {
 
         private boolean isDone() {
             return failed || removedNanos != 0;
-        }
-
-        private synchronized List<Violation> violations() {
-            return List.copyOf(violations);
         }
 
         private double wallTimeRatio() {

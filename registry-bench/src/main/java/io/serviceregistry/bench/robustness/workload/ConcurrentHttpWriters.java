@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.Unchecked;
 import java.net.URLEncoder;
@@ -58,16 +59,13 @@ public final class ConcurrentHttpWriters implements Runnable {
         stopping = true;
     }
 
-    public List<Violation> violations() {
-        return List.copyOf(violations);
-    }
-
-    /** Adds the number of verified writes of each API to the counts of a report. An API without any counts as skipped. */
-    public void report(Map<String, String> counts, List<String> skipped) {
+    /** Adds the violations, and the number of verified writes of each API, to a report. An API without any counts as skipped. */
+    public void addTo(RobustnessReport report) {
+        report.addAll(violations);
         for (Api api : Api.values()) {
-            counts.put("concurrent " + api + " writes verified", Integer.toString(verified.getOrDefault(api, 0)));
+            report.count("concurrent " + api + " writes verified", verified.getOrDefault(api, 0));
             if (!verified.containsKey(api)) {
-                skipped.add("concurrent " + api + " writes: none was acknowledged and read back");
+                report.skip("concurrent " + api + " writes: none was acknowledged and read back");
             }
         }
     }

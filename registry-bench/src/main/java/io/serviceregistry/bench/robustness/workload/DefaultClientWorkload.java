@@ -1,6 +1,10 @@
 package io.serviceregistry.bench.robustness.workload;
 
 import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.load.FailureReasons;
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadDriver;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
@@ -10,13 +14,12 @@ import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceQuery;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -24,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An open-loop workload of clients with default settings. It registers instances at a fixed rate, renews and linearizably reads one in ten,
@@ -32,7 +36,6 @@ import java.util.stream.IntStream;
 public final class DefaultClientWorkload implements AutoCloseable {
     private static final int SERVICES = 100;
     private static final int CLIENTS = 4;
-    private static final int TICK_MILLIS = 10;
     private static final int MAX_IN_FLIGHT = 10_000; // twice the backlog of a 10 s stall
     private static final int MAX_VIOLATIONS = 20;
     private static final int KEEP_ONE_IN = 20; // one in this many is never deregistered
@@ -42,23 +45,20 @@ public final class DefaultClientWorkload implements AutoCloseable {
 
     private final List<RegistryClient> clients = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
-    private final SplittableRandom random; // used only by the pacing task
+    private final long seed;
     private final int rate;
     private final Map<InstanceKey, Long> present = new ConcurrentHashMap<>(); // registered, and no deregistration sent
     private final Set<InstanceKey> deregistered = ConcurrentHashMap.newKeySet();
-    private final Map<String, AtomicLong> succeeded = new ConcurrentHashMap<>();
-    private final Map<String, AtomicLong> failed = new ConcurrentHashMap<>();
+    private final Map<String, Long> succeeded = new ConcurrentHashMap<>();
+    private final Map<String, Long> failed = new ConcurrentHashMap<>();
     private final List<Violation> violations = new ArrayList<>(); // guarded by itself
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong longestNanos = new AtomicLong();
-    private final AtomicLong skipped = new AtomicLong();
-    private volatile boolean running = true;
-    private long startNanos;
-    private long started;
+    private volatile @Nullable LoadDriver driver; // null unless the workload is running
 
     public DefaultClientWorkload(List<String> addresses, int rate, long seed) {
         this.rate = rate;
-        this.random = new SplittableRandom(seed);
+        this.seed = seed;
         for (int i = 0; i < CLIENTS; i++) {
             clients.add(RegistryClient.builder()
                     .name("load-" + i)
@@ -68,28 +68,16 @@ public final class DefaultClientWorkload implements AutoCloseable {
     }
 
     public void start() {
-        startNanos = System.nanoTime();
-        var unused = timer.scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        driver = LoadDriver.startUntilClosed(
+                LoadCaller.copies(MAX_IN_FLIGHT, call -> register(call.number() + 1)), rate);
     }
 
-    /** Starts all registrations that are due, catching up if the timer ran late. */
-    private void tick() {
-        long due = (System.nanoTime() - startNanos) * rate / TimeUnit.SECONDS.toNanos(1);
-        while (running && started < due) {
-            started++;
-            if (inFlight.get() >= MAX_IN_FLIGHT) {
-                skipped.incrementAndGet();
-            } else {
-                register(started, random.nextInt(MIN_LIFETIME_MILLIS, MAX_LIFETIME_MILLIS));
-            }
-        }
-    }
-
-    private void register(long number, int lifetimeMillis) {
+    private CompletableFuture<?> register(long number) {
+        int lifetimeMillis = new SplittableRandom(seed + number).nextInt(MIN_LIFETIME_MILLIS, MAX_LIFETIME_MILLIS);
         RegistryClient client = clients.get((int) (number % CLIENTS));
         InstanceKey key = InstanceKey.of(service((int) (number % SERVICES)), "i-" + number);
         InstanceSpec spec = InstanceSpec.of(key).withLease(LeasePolicy.ofTtl(Duration.ofHours(1)));
-        var unused = counted("register", client.async().register(spec)).thenAccept(granted -> {
+        return counted("register", client.async().register(spec)).thenAccept(granted -> {
             present.put(key, granted.leaseId());
             if (number % READ_ONE_IN == 1) {
                 renewAndRead(client, key, granted);
@@ -116,7 +104,7 @@ public final class DefaultClientWorkload implements AutoCloseable {
     }
 
     private void deregister(RegistryClient client, InstanceKey key, long leaseId) {
-        if (running && present.remove(key) != null) {
+        if (driver != null && present.remove(key) != null) {
             var unused = counted("deregister", client.async().deregister(key, leaseId))
                     .thenRun(() -> deregistered.add(key));
         }
@@ -129,17 +117,16 @@ public final class DefaultClientWorkload implements AutoCloseable {
             inFlight.decrementAndGet();
             longestNanos.accumulateAndGet(System.nanoTime() - calledNanos, Math::max);
             if (failure == null) {
-                succeeded.computeIfAbsent(method, unused -> new AtomicLong()).incrementAndGet();
+                succeeded.merge(method, 1L, Long::sum);
             } else {
-                failed.computeIfAbsent(method, unused -> new AtomicLong()).incrementAndGet();
+                failed.merge(method, 1L, Long::sum);
                 addViolation(new Violation("Availability", method + " failed: " + reason(failure)));
             }
         });
     }
 
     private static String reason(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = FailureReasons.cause(failure);
         return cause instanceof RegistryException known
                 ? known.reason() + ", " + known.outcome() + ": " + known.getMessage()
                 : cause.toString();
@@ -166,7 +153,8 @@ public final class DefaultClientWorkload implements AutoCloseable {
 
     /** Stops sending new requests, and returns true if none is in flight. */
     public boolean stop() {
-        running = false;
+        Optional.ofNullable(driver).ifPresent(LoadDriver::stop);
+        driver = null;
         return inFlight.get() == 0;
     }
 
@@ -180,42 +168,32 @@ public final class DefaultClientWorkload implements AutoCloseable {
         return deregistered.contains(key);
     }
 
-    public List<Violation> violations() {
-        synchronized (violations) {
-            return List.copyOf(violations);
-        }
-    }
-
     public long failures() {
-        return failed.values().stream().mapToLong(AtomicLong::get).sum();
+        return failed.values().stream().reduce(0L, Long::sum);
     }
 
     /** Returns a one-line progress summary. */
     public String summary() {
-        return "%d registered, %d failed, %d in flight".formatted(count("register"), failures(), inFlight.get());
+        return "%d registered, %d failed, %d in flight"
+                .formatted(succeeded.getOrDefault("register", 0L), failures(), inFlight.get());
     }
 
-    private long count(String method) {
-        return succeeded.getOrDefault(method, new AtomicLong()).get();
-    }
-
-    /** Returns the request statistics for the report. */
-    public Map<String, String> counts() {
-        Map<String, String> counts = new LinkedHashMap<>();
-        for (String method : List.of("register", "renew", "deregister", "discover")) {
-            counts.put(
-                    method + ": succeeded, failed",
-                    count(method) + ", "
-                            + failed.getOrDefault(method, new AtomicLong()).get());
+    /** Adds the violations and the request statistics to a report. */
+    public void addTo(RobustnessReport report) {
+        synchronized (violations) {
+            report.addAll(violations);
         }
-        counts.put("longest call", longestNanos.get() / 1_000_000 + " ms");
-        counts.put("registrations skipped, too many in flight", Long.toString(skipped.get()));
-        return counts;
+        for (String method : List.of("register", "renew", "deregister", "discover")) {
+            report.count(
+                    method + ": succeeded, failed",
+                    succeeded.getOrDefault(method, 0L) + ", " + failed.getOrDefault(method, 0L));
+        }
+        report.count("longest call", longestNanos.get() / 1_000_000 + " ms");
     }
 
     @Override
     public void close() {
-        running = false;
+        stop();
         timer.shutdownNow();
         clients.forEach(RegistryClient::close);
     }

@@ -6,17 +6,17 @@ import io.serviceregistry.bench.history.proto.Outcome;
 import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.WatchPiece;
 import io.serviceregistry.bench.load.FailureReasons;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.history.HistoryWriter;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -46,12 +46,8 @@ public final class HistoryRecorder implements Closeable {
      */
     public HistoryRecorder(Path file, Set<String> faulty) {
         this.faulty = faulty;
-        try {
-            Files.createDirectories(file.toAbsolutePath().getParent());
-            history = new HistoryWriter(file, "clients of a fault run");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        Unchecked.run(() -> Files.createDirectories(file.toAbsolutePath().getParent()));
+        history = Unchecked.get(() -> new HistoryWriter(file, "clients of a fault run"));
     }
 
     /** Returns the nanoseconds since the recording started. */
@@ -174,24 +170,14 @@ public final class HistoryRecorder implements Closeable {
         return lastRevision;
     }
 
-    /** Returns the operation statistics for the report. */
-    public synchronized Map<String, String> counts() {
-        Map<String, String> counts = new LinkedHashMap<>();
-        counts.put("writes completed", count(Outcome.OUTCOME_OK));
-        counts.put("writes reported as not applied", count(Outcome.OUTCOME_NOT_APPLIED));
-        counts.put("writes indeterminate", count(Outcome.OUTCOME_INDETERMINATE));
-        counts.put(
-                "reads completed",
-                Long.toString(readsThrough.values().stream()
-                        .mapToLong(Long::longValue)
-                        .sum()));
-        counts.put("  served by a faulty node", Long.toString(readsFromFaulty));
-        failures.forEach((what, times) -> counts.put("attempts failed: " + what, Long.toString(times)));
-        return counts;
-    }
-
-    private String count(Outcome outcome) {
-        return Long.toString(writes.getOrDefault(outcome, 0L));
+    /** Adds the operation statistics to a report. */
+    public synchronized void addCounts(RobustnessReport report) {
+        report.count("writes completed", writes.getOrDefault(Outcome.OUTCOME_OK, 0L));
+        report.count("writes reported as not applied", writes.getOrDefault(Outcome.OUTCOME_NOT_APPLIED, 0L));
+        report.count("writes indeterminate", writes.getOrDefault(Outcome.OUTCOME_INDETERMINATE, 0L));
+        report.count("reads completed", readsThrough.values().stream().reduce(0L, Long::sum));
+        report.count("  served by a faulty node", readsFromFaulty);
+        report.countEach("attempts failed: ", failures);
     }
 
     public void flush() throws IOException {

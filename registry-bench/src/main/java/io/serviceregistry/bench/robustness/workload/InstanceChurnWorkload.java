@@ -1,5 +1,7 @@
 package io.serviceregistry.bench.robustness.workload;
 
+import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
@@ -30,25 +32,23 @@ public final class InstanceChurnWorkload implements AutoCloseable {
     private final RegistryClient client;
     private final SplittableRandom random;
     private final AtomicLong writes = new AtomicLong();
-    private volatile boolean running = true;
+    private final LoadDriver driver;
     private volatile boolean abandonsLeases = true;
 
+    /** Starts the workload. */
     public InstanceChurnWorkload(List<String> addresses, long seed) {
         this.client = RegistryClient.builder()
                 .name("watched-load")
                 .addresses(addresses)
                 .build();
         this.random = new SplittableRandom(seed);
+        List<LoadCaller> writers =
+                LoadCaller.copies(IN_FLIGHT, call -> write().handle((done, failure) -> writes.incrementAndGet()));
+        this.driver = LoadDriver.startUntilClosed(writers, LoadDriver.CLOSED_LOOP);
     }
 
     public static List<String> services() {
         return IntStream.range(0, SERVICES).mapToObj("s-%02d"::formatted).toList();
-    }
-
-    public void start() {
-        for (int i = 0; i < IN_FLIGHT; i++) {
-            next();
-        }
     }
 
     /** Stops registering instances with short leases. The existing ones expire and are removed within a few seconds. */
@@ -57,20 +57,11 @@ public final class InstanceChurnWorkload implements AutoCloseable {
     }
 
     public void stop() {
-        running = false;
+        driver.stop();
     }
 
     public long writes() {
         return writes.get();
-    }
-
-    private void next() {
-        if (running) {
-            var unused = write().whenComplete((done, failure) -> {
-                writes.incrementAndGet();
-                next();
-            });
-        }
     }
 
     private CompletableFuture<?> write() {

@@ -3,6 +3,7 @@ package io.serviceregistry.bench.robustness.workload;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.FailureReasons;
 import io.serviceregistry.bench.robustness.checker.ClientLeaseChecker;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
@@ -26,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -127,22 +129,18 @@ public final class LateRenewingClients {
         return clients.size();
     }
 
-    public long renewals() {
-        return clients.stream().mapToLong(client -> client.checker.renewals()).sum();
+    /** Adds the statistics to a report. An expiry is excused if the client had not reached a healthy node in time. */
+    public void addCounts(RobustnessReport report) {
+        report.count("leases renewed late", size());
+        report.count("  renewals", sum(ClientLeaseChecker::renewals));
+        report.count(
+                "  expiries: excused, early",
+                sum(ClientLeaseChecker::excusedExpiries) + ", " + violations().size());
+        report.count("  expiries whose response was lost", sum(ClientLeaseChecker::unreportedExpiries));
     }
 
-    /** Returns the number of expiries that are not violations, because the client had not reached a healthy node in time. */
-    public long excusedExpiries() {
-        return clients.stream()
-                .mapToLong(client -> client.checker.excusedExpiries())
-                .sum();
-    }
-
-    /** Returns the number of expiries that the clients missed because a response was lost. */
-    public long unreportedExpiries() {
-        return clients.stream()
-                .mapToLong(client -> client.checker.unreportedExpiries())
-                .sum();
+    private long sum(ToLongFunction<ClientLeaseChecker> counter) {
+        return clients.stream().map(client -> client.checker).mapToLong(counter).sum();
     }
 
     /** Compares the expiry counters of a node's instances with the expiries that the clients have observed. */

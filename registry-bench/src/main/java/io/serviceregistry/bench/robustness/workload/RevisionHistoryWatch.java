@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.random.RandomGenerator;
 
 /** An unfiltered watch that records its events, so that a node's instances can be reconstructed at any later revision. Not thread-safe. */
 public final class RevisionHistoryWatch implements AutoCloseable {
@@ -24,7 +25,7 @@ public final class RevisionHistoryWatch implements AutoCloseable {
     private final ResumingWatcher watcher;
 
     /** Starts watching the node at the given address. */
-    public RevisionHistoryWatch(String address, Random random) {
+    public RevisionHistoryWatch(String address, RandomGenerator random) {
         node = new SingleNodeClient("source", address, ClientCredentials.NONE, timer);
         WatchRequest everything = WatchRequest.newBuilder()
                 .setFilter(InstanceFilter.INSTANCE_FILTER_ALL)
@@ -46,7 +47,7 @@ public final class RevisionHistoryWatch implements AutoCloseable {
         Map<InstanceKey, Instance> content = new HashMap<>();
         for (WatchStep step : received.steps()) {
             if (step instanceof WatchStep.Synced synced) {
-                if (synced.revision() > revision) {
+                if (synced.toRevision() > revision) {
                     return Optional.empty();
                 }
                 content.clear();

@@ -3,7 +3,6 @@ package io.serviceregistry.bench.robustness.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.robustness.checker.HistoryChecker.Result;
 import io.serviceregistry.bench.robustness.checker.HistoryMutation.MutatedRun;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.bench.robustness.history.HistoryWriter;
@@ -35,7 +34,7 @@ class HistoryCheckerTest {
     void acceptsAValidHistory() throws IOException {
         for (long seed = 1; seed <= RUNS; seed++) {
             SimulatedRun run = SimulatedRun.of(seed, OPERATIONS);
-            Result result = HistoryChecker.of(
+            RobustnessReport result = HistoryChecker.of(
                     SimulatedRun.history(run.operations(), run.watch()), SimulatedRun.logs(run.entries()));
             assertThat(result.violations()).as("seed %s", seed).isEmpty();
             assertThat(result.undecided()).as("seed %s", seed).isEmpty();
@@ -86,7 +85,7 @@ class HistoryCheckerTest {
             for (HistoryMutation mutation : HistoryMutation.values()) {
                 Optional<MutatedRun> bad = mutation.apply(run, new SplittableRandom(seed));
                 if (bad.isPresent()) {
-                    Result result =
+                    RobustnessReport result =
                             HistoryChecker.of(bad.get().history(), bad.get().logs());
                     made.merge(mutation, 1, Integer::sum);
                     found.merge(mutation, result.violations().isEmpty() ? 0 : 1, Integer::sum);

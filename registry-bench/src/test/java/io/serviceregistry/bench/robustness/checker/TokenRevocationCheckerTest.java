@@ -46,10 +46,11 @@ class TokenRevocationCheckerTest {
     @Test
     void acceptsAndCountsAValidHistory() throws IOException {
         assertThat(violatedGuarantees()).isEmpty();
-        assertThat(check().counts())
-                .containsEntry("tokens revoked", "1")
-                .containsEntry("  calls started afterwards", "rejected=1")
-                .containsEntry("  watches closed", "1, the slowest after 40 ms");
+        assertThat(counts())
+                .contains(
+                        "tokens revoked: 1",
+                        "calls started afterwards: rejected=1",
+                        "watches closed: 1, the slowest after 40 ms");
     }
 
     @ParameterizedTest
@@ -86,7 +87,7 @@ class TokenRevocationCheckerTest {
         read("n2", 1_700, 4_000, Consistency.CONSISTENCY_LINEARIZABLE);
         use(Kind.KIND_WATCHING, "n2", 100, 4_000, "PERMISSION_CHANGED");
         assertThat(violatedGuarantees()).isEmpty();
-        assertThat(check().counts()).containsEntry("  watches on nodes without quorum", "1");
+        assertThat(counts()).contains("watches on nodes without quorum: 1");
     }
 
     private void use(Kind kind, String node, long fromMillis, long toMillis, String reason) {
@@ -111,9 +112,16 @@ class TokenRevocationCheckerTest {
                         .toByteString()));
     }
 
-    private HistoryChecker.Result check() throws IOException {
+    private RobustnessReport check() throws IOException {
         history.close();
         return CheckHistoryCommand.check(directory);
+    }
+
+    private List<String> counts() throws IOException {
+        return check().text()
+                .lines()
+                .map(line -> line.strip().replaceFirst("  +", ": "))
+                .toList();
     }
 
     private List<String> violatedGuarantees() throws IOException {

@@ -226,7 +226,7 @@ class WatchCheckerTest {
 
     private static long position(List<WatchStep> steps) {
         WatchStep step = steps.get(steps.size() - 1);
-        return step instanceof WatchStep.Changed changed ? changed.toRevision() : ((WatchStep.Synced) step).revision();
+        return step.toRevision();
     }
 
     private static InstanceKey key(int number) {

@@ -2,9 +2,9 @@ package io.serviceregistry.bench.robustness.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessReport;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.nio.file.Path;
@@ -28,11 +28,10 @@ class LeaderFaultsClusterTest {
 
     @Test
     void guaranteesHoldWhileLeadersFail() {
-        RobustnessPlan plan =
-                RobustnessPlan.of(SEED, NodeJvmCommand.forTests(), directory).withFaults(1, 1, 1);
+        RobustnessPlan plan = RobustnessPlan.of(SEED, NodeJvmCommand.forTests(), directory);
         System.out.println(
                 "seed " + SEED + "; again, and longer: registry-bench/bin/registry-bench faults --seed " + SEED);
-        RobustnessReport report = FaultScheduleRunner.run(plan, FaultSchedule.leader(plan), System.out::println);
+        RobustnessReport report = new FaultScheduleRunner(plan, FaultSchedule.leader(1, 1, 1)).run();
         System.out.println(report.text());
         assertThat(report.violations()).as(report.text()).isEmpty();
     }

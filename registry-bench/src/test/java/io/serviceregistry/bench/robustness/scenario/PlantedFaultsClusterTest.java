@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
 import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
 import io.serviceregistry.node.boot.PlantedBugMain;
@@ -59,7 +60,8 @@ class PlantedFaultsClusterTest {
         assertDetected(
                 "linearizable reads are confirmed by Ratis' own read index",
                 "Linearizable",
-                plan("RATIS_READS").withFaults(0, 0, 40));
+                plan("RATIS_READS"),
+                FaultSchedule.leader(0, 0, 40));
     }
 
     @Test
@@ -67,7 +69,8 @@ class PlantedFaultsClusterTest {
         assertDetected(
                 "a new leader grants no grace period",
                 "NoEarlyExpiry",
-                plan(CORRECT).withFaults(15, 15, 0).withLateRenewed(MANY_LATE).withSettings(NO_GRACE));
+                plan(CORRECT).withLateRenewed(MANY_LATE).plusSettings(NO_GRACE),
+                FaultSchedule.leader(15, 15, 0));
     }
 
     @Test
@@ -75,7 +78,8 @@ class PlantedFaultsClusterTest {
         assertDetected(
                 "the term of a proposer is not checked",
                 "NoEarlyExpiry",
-                plan("NO_TERM_CHECK").withFaults(2, 3, 0));
+                plan("NO_TERM_CHECK"),
+                FaultSchedule.leader(2, 3, 0));
     }
 
     @Test
@@ -83,13 +87,15 @@ class PlantedFaultsClusterTest {
         assertDetected(
                 "the expected revision of a registration is ignored",
                 "AckedMeansDurable",
-                plan("UNCONDITIONAL_REGISTRATIONS").withHttpWriters().withFaults(1, 0, 0));
+                plan("UNCONDITIONAL_REGISTRATIONS").with(Mode.HTTP_WRITERS),
+                FaultSchedule.leader(1, 0, 0));
     }
 
     @Test
     void termCheckMakesDelayedProposalsHarmless() {
         long startedNanos = System.nanoTime();
-        assertThat(violations(plan("HELD_BACK_DECISIONS").withFaults(2, 3, 0))).isEmpty();
+        assertThat(violations(plan("HELD_BACK_DECISIONS"), FaultSchedule.leader(2, 3, 0)))
+                .isEmpty();
         found("none, but decisions of an old term reach the log in the next", "nothing", startedNanos);
     }
 
@@ -98,10 +104,11 @@ class PlantedFaultsClusterTest {
         FOUND.write();
     }
 
-    private static void assertDetected(String planted, String promise, RobustnessPlan plan) {
+    private static void assertDetected(
+            String planted, String promise, RobustnessPlan plan, FaultSchedule.Factory faults) {
         long startedNanos = System.nanoTime();
         // Other checkers may report the same bug under other guarantees, so additional violations are allowed.
-        assertThat(violations(plan)).extracting(Violation::promise).contains(promise);
+        assertThat(violations(plan, faults)).extracting(Violation::promise).contains(promise);
         found(planted, promise, startedNanos);
     }
 
@@ -116,7 +123,7 @@ class PlantedFaultsClusterTest {
                 .as("SKIPPED: power cuts need loop devices")
                 .isEmpty();
         long startedNanos = System.nanoTime();
-        RobustnessReport report = PowerLossScenario.run(plan("LATE_FORCES"), CUTS, System.out::println);
+        RobustnessReport report = new PowerLossScenario(plan("LATE_FORCES"), CUTS).run();
         System.out.println(report.text());
         assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
         String promises =
@@ -128,8 +135,7 @@ class PlantedFaultsClusterTest {
     @Test
     void detectsAMissingVotingFence() {
         long startNanos = System.nanoTime();
-        RobustnessReport report =
-                FileCorruptionScenario.run(plan("NO_VOTING_FENCE"), DAMAGED_FILES, System.out::println);
+        RobustnessReport report = new FileCorruptionScenario(plan("NO_VOTING_FENCE"), DAMAGED_FILES).run();
         System.out.println(report.text());
         assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
         found("a node that has lost log entries votes", "AckedMeansDurable", startNanos);
@@ -141,7 +147,7 @@ class PlantedFaultsClusterTest {
     }
 
     private RobustnessPlan plan(NodeJvmCommand java) {
-        return RobustnessPlan.of(SEED, java, directory).stoppingAtFirst();
+        return RobustnessPlan.of(SEED, java, directory).with(Mode.STOP_AT_FIRST);
     }
 
     /** Returns the location of the node's test classes, which is a directory or a jar depending on the build. */
@@ -154,9 +160,9 @@ class PlantedFaultsClusterTest {
                 .toPath();
     }
 
-    private static List<Violation> violations(RobustnessPlan plan) {
+    private static List<Violation> violations(RobustnessPlan plan, FaultSchedule.Factory faults) {
         System.out.println("seed " + SEED);
-        RobustnessReport report = FaultScheduleRunner.run(plan, FaultSchedule.leader(plan), System.out::println);
+        RobustnessReport report = new FaultScheduleRunner(plan, faults).run();
         System.out.println(report.text());
         return report.violations();
     }

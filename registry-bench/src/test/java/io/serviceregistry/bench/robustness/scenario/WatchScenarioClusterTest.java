@@ -2,8 +2,8 @@ package io.serviceregistry.bench.robustness.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessReport;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ class WatchScenarioClusterTest {
         RobustnessPlan plan = RobustnessPlan.of(SEED, NodeJvmCommand.forTests(), directory);
         System.out.println("seed " + SEED
                 + "; again, and longer: registry-bench/bin/registry-bench faults --scenario watch --seed " + SEED);
-        RobustnessReport report = WatchScenario.run(plan, Duration.ofSeconds(30), System.out::println);
+        RobustnessReport report = new WatchScenario(plan, Duration.ofSeconds(30)).run();
         System.out.println(report.text());
         assertThat(report.violations()).as(report.text()).isEmpty();
     }

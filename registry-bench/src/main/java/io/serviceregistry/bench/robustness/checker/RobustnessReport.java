@@ -1,0 +1,90 @@
+package io.serviceregistry.bench.robustness.checker;
+
+import io.serviceregistry.bench.cluster.Violation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Collects the statistics and findings of a robustness test or of a history check, and formats them. Not
+ * thread-safe.
+ */
+public final class RobustnessReport {
+    private static final int MAX_PRINTED = 20;
+
+    private final Map<String, String> counts = new LinkedHashMap<>();
+    private final List<Violation> violations = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
+    private final List<String> undecided = new ArrayList<>();
+
+    /** Appends a line of statistics. An indented name belongs to the line above it. */
+    public void count(String name, Object value) {
+        counts.put(name, value.toString());
+    }
+
+    /** Appends a line of statistics for each entry, with a prefix before its name. */
+    public void countEach(String prefix, Map<?, ?> values) {
+        values.forEach((name, value) -> count(prefix + name, value));
+    }
+
+    public void violated(String guarantee, String description) {
+        violations.add(new Violation(guarantee, description));
+    }
+
+    public void addAll(Collection<Violation> found) {
+        violations.addAll(found);
+    }
+
+    /** Records a requested fault or check that was not carried out, with the reason. */
+    public void skip(String what) {
+        skipped.add(what);
+    }
+
+    /** Records a check that was inconclusive. */
+    void addUndecided(String what) {
+        undecided.add(what);
+    }
+
+    /**
+     * Appends another report. Its inconclusive checks are not violations, but are listed as skipped so that they do not
+     * count as passed.
+     */
+    public void append(String prefix, RobustnessReport other) {
+        countEach(prefix, other.counts);
+        addAll(other.violations);
+        skipped.addAll(other.skipped);
+        other.undecided.forEach(what -> skip("UNDECIDED " + what));
+    }
+
+    public List<Violation> violations() {
+        return List.copyOf(violations);
+    }
+
+    List<String> undecided() {
+        return List.copyOf(undecided);
+    }
+
+    /** Returns true if there is no violation and no check was inconclusive. */
+    public boolean isClean() {
+        return violations.isEmpty() && undecided.isEmpty();
+    }
+
+    /** Formats the report for the terminal, ending with the verdict. */
+    public String text() {
+        StringBuilder text = new StringBuilder();
+        int width = counts.keySet().stream().mapToInt(String::length).max().orElse(0);
+        counts.forEach(
+                (name, value) -> text.append("  " + name + " ".repeat(width - name.length() + 2) + value + '\n'));
+        skipped.forEach(what -> text.append("SKIPPED: " + what + '\n'));
+        violations.stream().limit(MAX_PRINTED).forEach(violation -> text.append("VIOLATION " + violation + '\n'));
+        if (violations.size() > MAX_PRINTED) {
+            text.append("... and " + (violations.size() - MAX_PRINTED) + " more\n");
+        }
+        undecided.forEach(what -> text.append("UNDECIDED " + what + '\n'));
+        return text + (isClean() ? "CLEAN: " : "NOT CLEAN: ") + violations.size() + " violations"
+                + (undecided.isEmpty() ? "" : ", " + undecided.size() + " undecided")
+                + (skipped.isEmpty() ? "" : ", " + skipped.size() + " SKIPPED") + '\n';
+    }
+}
