@@ -3,7 +3,6 @@ package io.serviceregistry.bench.robustness.checker;
 import io.serviceregistry.bench.cluster.Violation;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -14,14 +13,17 @@ import java.util.Map;
 public final class RobustnessReport {
     private static final int MAX_PRINTED = 20;
 
-    private final Map<String, String> counts = new LinkedHashMap<>();
+    /** A line of statistics. Names may repeat, below different headings. */
+    private record Count(String name, String value) {}
+
+    private final List<Count> counts = new ArrayList<>();
     private final List<Violation> violations = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private final List<String> undecided = new ArrayList<>();
 
     /** Appends a line of statistics. An indented name belongs to the line above it. */
     public void count(String name, Object value) {
-        counts.put(name, value.toString());
+        counts.add(new Count(name, value.toString()));
     }
 
     /** Appends a line of statistics for each entry, with a prefix before its name. */
@@ -52,7 +54,7 @@ public final class RobustnessReport {
      * count as passed.
      */
     public void append(String prefix, RobustnessReport other) {
-        countEach(prefix, other.counts);
+        other.counts.forEach(line -> count(prefix + line.name(), line.value()));
         addAll(other.violations);
         skipped.addAll(other.skipped);
         other.undecided.forEach(what -> skip("UNDECIDED " + what));
@@ -74,9 +76,8 @@ public final class RobustnessReport {
     /** Formats the report for the terminal, ending with the verdict. */
     public String text() {
         StringBuilder text = new StringBuilder();
-        int width = counts.keySet().stream().mapToInt(String::length).max().orElse(0);
-        counts.forEach(
-                (name, value) -> text.append("  " + name + " ".repeat(width - name.length() + 2) + value + '\n'));
+        int width = counts.stream().mapToInt(line -> line.name().length()).max().orElse(1);
+        counts.forEach(line -> text.append(("  %-" + width + "s  %s\n").formatted(line.name(), line.value())));
         skipped.forEach(what -> text.append("SKIPPED: " + what + '\n'));
         violations.stream().limit(MAX_PRINTED).forEach(violation -> text.append("VIOLATION " + violation + '\n'));
         if (violations.size() > MAX_PRINTED) {
