@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster of node processes for benchmarks and robustness tests, with optional TLS and access control. Not thread-safe. */
 public final class RegistryCluster extends NodeProcesses {
-    private static final String ID = "bench";
+    /** The default cluster id. */
+    public static final String ID = "bench";
 
     private final String clusterId;
     private final Path javaHome;
@@ -30,24 +31,11 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Configures a cluster on 127.0.0.1 without starting it. */
     public RegistryCluster(int nodes, Path directory, NodeJvmCommand java, String settings) {
-        this(nodes, directory, java, settings, NodeEnvironment.LOOPBACK);
+        this(ID, nodes, directory, java, settings, NodeEnvironment.LOOPBACK);
     }
 
-    /** Configures a cluster with the given id on 127.0.0.1 without starting it. */
-    public RegistryCluster(String clusterId, int nodes, Path directory, NodeJvmCommand java, String settings) {
-        this(clusterId, nodes, directory, java, settings, NodeEnvironment.LOOPBACK);
-    }
-
-    /**
-     * Configures a cluster without starting it.
-     *
-     * @param settings additional YAML sections of each node's configuration; may be empty
-     */
-    public RegistryCluster(int nodes, Path directory, NodeJvmCommand java, String settings, NodeEnvironment site) {
-        this(ID, nodes, directory, java, settings, site);
-    }
-
-    private RegistryCluster(
+    /** Configures a cluster without starting it. {@code settings} are additional YAML sections for each node. */
+    public RegistryCluster(
             String clusterId, int nodes, Path directory, NodeJvmCommand java, String settings, NodeEnvironment site) {
         super(clusterId, nodes, directory, java, site);
         this.clusterId = clusterId;

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.benchmark.security;
 
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
+import io.serviceregistry.bench.benchmark.PhaseOptions;
 import io.serviceregistry.bench.cluster.DirectoryTree;
 import io.serviceregistry.bench.load.InstanceNames;
 import io.serviceregistry.testkit.NodeJvmCommand;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code registry-bench security}: measures the cost of TLS and access control, and how well limits isolate clients. */
@@ -17,7 +19,7 @@ import picocli.CommandLine.Option;
             "Measures the cost of TLS and access control, and how a client that exceeds a limit" + " affects others.",
             "",
             "Starts its own clusters on loopback. Reports medians and ratios of interleaved runs,"
-                    + " without a pass or fail result."
+                    + " without a pass or fail result. The warm-up is divided among the compared conditions."
         })
 public final class SecurityBenchmarkCommand extends BenchmarkCommand {
     /** Lowest usable rate limit, because a client starts by registering the instances of two services. */
@@ -36,15 +38,6 @@ public final class SecurityBenchmarkCommand extends BenchmarkCommand {
     private int rounds = 5;
 
     @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            description = "Warm-up before the first round, divided among the compared conditions.")
-    private double warmUp = 30;
-
-    @Option(names = "--seconds", paramLabel = "SECONDS", description = "Duration of each measured run.")
-    private double seconds = 2;
-
-    @Option(
             names = "--budget",
             description = "Rate limit in calls per second, for each kind of call, client and node; well-behaved"
                     + " clients use half of it.")
@@ -53,15 +46,18 @@ public final class SecurityBenchmarkCommand extends BenchmarkCommand {
     @Option(names = "--keep", description = "Keep the data and logs in registry-bench/target/runs.")
     private boolean keep;
 
+    @Mixin
+    private PhaseOptions phases = new PhaseOptions(30, 2);
+
     @Override
     public Integer call() {
-        require(rounds >= 1 && warmUp > 0 && seconds > 0, "--rounds, --warm-up and --seconds must be above 0");
+        require(rounds >= 1 && !phases.get().warmUp().isZero(), "--rounds and --warm-up must be above 0");
         require(budget >= MIN_RATE_LIMIT, "--budget must be at least " + MIN_RATE_LIMIT);
         Path directory = runDirectory();
         NodeJvmCommand java =
                 node.withFlags(List.of("-Xms256m", "-Xmx1g", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
         SecurityBenchmarkContext context =
-                new SecurityBenchmarkContext(java, directory, rounds, warmUp, seconds, budget, this::println);
+                new SecurityBenchmarkContext(java, directory, rounds, phases.get(), budget, this::println);
         println(environment().text());
         for (Part part : EnumSet.copyOf(parts)) {
             println(part.name());

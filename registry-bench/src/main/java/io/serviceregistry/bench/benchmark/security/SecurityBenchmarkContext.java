@@ -20,23 +20,16 @@ import java.util.stream.Stream;
 /**
  * The settings that all parts of the security benchmark share, and methods to start clusters and run loads with them.
  *
- * @param warmUpSeconds the total warm-up before the first round, divided among the conditions
- * @param seconds the measurement period of each run
+ * @param phases the total warm-up, which is divided among the conditions, and the measurement period of each run
  * @param budget the rate limit in calls per second, for each kind of call, client and node; well-behaved clients use half of it
  * @param output receives the lines of the report
  */
 record SecurityBenchmarkContext(
-        NodeJvmCommand java,
-        Path directory,
-        int rounds,
-        double warmUpSeconds,
-        double seconds,
-        int budget,
-        Consumer<String> output) {
+        NodeJvmCommand java, Path directory, int rounds, LoadPhases phases, int budget, Consumer<String> output) {
     /** Lease TTL and maximum connection age; longer than any part of the benchmark, so that neither is reached. */
     static final Duration LIFETIME = Duration.ofHours(1);
 
-    private static final double SETTLE_SECONDS = 0.5;
+    private static final Duration SETTLE_TIME = Duration.ofMillis(500);
 
     RegistryCluster cluster(String name, String settings) {
         return new RegistryCluster(3, directory.resolve(name), java, settings);
@@ -55,13 +48,14 @@ record SecurityBenchmarkContext(
     <C, R> List<List<R>> runInterleaved(List<C> conditions, BiFunction<C, LoadPhases, R> run) {
         List<List<R>> results = new ArrayList<>();
         for (C condition : conditions) {
-            R unused = run.apply(condition, LoadPhases.ofSeconds(0, warmUpSeconds / conditions.size()));
+            R unused = run.apply(
+                    condition, new LoadPhases(Duration.ZERO, phases.warmUp().dividedBy(conditions.size())));
             results.add(new ArrayList<>());
         }
         for (int round = 0; round < rounds; round++) {
             for (int turn = 0; turn < conditions.size(); turn++) {
                 int next = (round + turn) % conditions.size();
-                results.get(next).add(run.apply(conditions.get(next), LoadPhases.ofSeconds(SETTLE_SECONDS, seconds)));
+                results.get(next).add(run.apply(conditions.get(next), new LoadPhases(SETTLE_TIME, phases.measure())));
             }
         }
         return results;

@@ -19,6 +19,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -56,9 +57,6 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
 
     @Option(names = "--leader", description = "Open the watches on the leader instead of a follower.")
     private boolean leader;
-
-    /** Number of updates made so far. Makes each update unique, because an update that repeats the current value produces no event. */
-    private int changeCount;
 
     @Override
     public Integer call() {
@@ -126,7 +124,7 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
         try (WatchFanOut all = new WatchFanOut(channels, request, watches)) {
             table.row("all snapshots of " + instances + " instances", "s", (System.nanoTime() - openedNanos) / 1e9);
             for (int i = 0; i < warmUp; i++) {
-                change(all, client);
+                change(all, client, i, new LatencyHistogram("warm-up"));
             }
             LatencyHistogram acknowledged = new LatencyHistogram("change acknowledged");
             LatencyHistogram first = new LatencyHistogram("first watch told");
@@ -135,11 +133,10 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
             long bytesBefore = all.bytes();
             long cpuBefore = ProcessCpu.micros(pid);
             for (int i = 0; i < changes; i++) {
-                Change change = change(all, client);
-                acknowledged.record(change.acknowledgedAfter());
-                first.record(change.arrivalAfter(0));
-                median.record(change.arrivalAfter(watches / 2));
-                last.record(change.arrivalAfter(watches - 1));
+                long[] arrivals = change(all, client, warmUp + i, acknowledged);
+                first.record(arrivals[0]);
+                median.record(arrivals[watches / 2]);
+                last.record(arrivals[watches - 1]);
             }
             long cpu = ProcessCpu.micros(pid) - cpuBefore;
             List.of(acknowledged, first, median, last).forEach(latency -> latency.addTo(table));
@@ -149,29 +146,20 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
         }
     }
 
-    /** The times at which one change was requested, acknowledged, and received by each watch. */
-    private record Change(long calledNanos, long acknowledgedNanos, long[] arrivalNanos) {
-        long acknowledgedAfter() {
-            return acknowledgedNanos - calledNanos;
-        }
-
-        long arrivalAfter(int rank) {
-            return arrivalNanos[rank] - calledNanos;
-        }
-    }
-
-    private Change change(WatchFanOut all, RegistryClient client) {
-        int number = changeCount++;
+    /**
+     * Makes an update, and returns the nanoseconds from the call until each watch received it, in ascending order. The
+     * number makes the update unique, because one that repeats the current value produces no event.
+     */
+    private long[] change(WatchFanOut all, RegistryClient client, int number, LatencyHistogram acknowledged) {
         LockSupport.parkNanos(5_000_000); // Lets the work of the previous change finish.
         InstanceKey key = InstanceKey.of(SERVICE, "i-%05d".formatted(number % instances));
         InstanceUpdate update =
                 InstanceUpdate.of(key).withMetadata(Map.of("version", "2." + number, "commit", "0f3c9a1e"));
-        long[] acknowledged = new long[1];
         long called = System.nanoTime();
         long[] arrivals = all.change(() -> {
             var unused = client.update(update);
-            acknowledged[0] = System.nanoTime();
+            acknowledged.record(System.nanoTime() - called);
         });
-        return new Change(called, acknowledged[0], arrivals);
+        return Arrays.stream(arrivals).map(at -> at - called).toArray();
     }
 }

@@ -4,15 +4,11 @@ import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.cluster.Violation;
 import io.serviceregistry.bench.load.BackgroundThreads;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
-import io.serviceregistry.bench.robustness.inject.FakeWallClocks;
+import io.serviceregistry.bench.robustness.inject.FaultEnvironment;
 import io.serviceregistry.bench.robustness.inject.FaultTarget;
-import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
-import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
 import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
 import io.serviceregistry.bench.robustness.workload.LogFiller;
 import io.serviceregistry.testkit.Polling;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,37 +98,13 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
     }
 
     @Override
-    public Path dataDirectory(String node) {
-        return cluster().dataDirectory(node);
-    }
-
-    @Override
     public void growLog() {
         LogFiller.write(cluster());
     }
 
-    public boolean hasNetwork() {
-        return environment.hasNetwork();
-    }
-
     @Override
-    public NetworkNamespaces network() {
-        return environment.network();
-    }
-
-    @Override
-    public FakeWallClocks clocks() {
-        return environment.clocks();
-    }
-
-    @Override
-    public PowerLossDisks disks() {
-        return environment.disks();
-    }
-
-    @Override
-    public List<InetSocketAddress> listenAddresses(String node) {
-        return cluster().listenAddresses(node);
+    public FaultEnvironment environment() {
+        return environment;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.serviceregistry.bench.robustness.harness;
 import io.serviceregistry.bench.robustness.inject.ClockFaults;
 import io.serviceregistry.bench.robustness.inject.DiskFaults;
 import io.serviceregistry.bench.robustness.inject.FakeWallClocks;
+import io.serviceregistry.bench.robustness.inject.FaultEnvironment;
 import io.serviceregistry.bench.robustness.inject.FaultType;
 import io.serviceregistry.bench.robustness.inject.NetworkFaults;
 import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;

@@ -5,9 +5,7 @@ import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /**
  * The parameters that all robustness scenarios share.
@@ -61,11 +59,6 @@ public record RobustnessPlan(
         return new RobustnessPlan(seed, nodes, 90, pace, Set.of(), java, "", directory);
     }
 
-    /** Returns the node ids: n1, n2 and so on. */
-    List<String> nodeIds() {
-        return IntStream.rangeClosed(1, nodes).mapToObj(number -> "n" + number).toList();
-    }
-
     /** Returns the largest number of nodes that may be faulty while a quorum remains. */
     public int minority() {
         return (nodes - 1) / 2;
@@ -73,7 +66,7 @@ public record RobustnessPlan(
 
     /** Configures the cluster without starting it. */
     public RegistryCluster newCluster(NodeEnvironment site) {
-        return new RegistryCluster(nodes, directory, java, settings, site);
+        return new RegistryCluster(RegistryCluster.ID, nodes, directory, java, settings, site);
     }
 
     public boolean has(Mode mode) {

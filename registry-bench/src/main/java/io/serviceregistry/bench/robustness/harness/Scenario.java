@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.harness;
 
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
+import io.serviceregistry.bench.robustness.inject.FaultEnvironment;
 import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ public abstract class Scenario {
     protected Scenario(RobustnessPlan plan) {
         this.plan = plan;
         this.random = new SplittableRandom(plan.seed());
-        this.environment = new FaultEnvironment(plan);
+        this.environment = new FaultEnvironment(plan.directory(), plan.nodes());
     }
 
     /** Carries out the scenario, and adds its findings to the report. */

@@ -1,4 +1,4 @@
-/** Starts, monitors and tears down the cluster and the workload of a robustness test, and builds its report. */
+/** Starts, monitors and tears down the cluster and the workload of a robustness test, for all scenarios. */
 @NullMarked
 package io.serviceregistry.bench.robustness.harness;
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.history;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
@@ -22,6 +23,7 @@ import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
+import java.util.stream.Stream;
 
 /**
  * One operation of a recorded history. Immutable. The request and response are parsed on demand, because a history has many operations and
@@ -50,6 +52,24 @@ public record HistoryOp(Operation record, Kind kind) {
             this.responses = responses;
         }
 
+        /** Returns the kind of operation that sends the given request. */
+        public static Kind of(Message request) {
+            return Stream.of(values())
+                    .filter(kind -> kind.requests == request.getParserForType())
+                    .findFirst()
+                    .orElseThrow();
+        }
+
+        /** Returns a history record that contains only the request. */
+        public Operation.Builder newOperation(Message request) {
+            return Operation.newBuilder().setField(requestField(), request.toByteString());
+        }
+
+        private FieldDescriptor requestField() {
+            return Operation.getDescriptor()
+                    .findFieldByNumber(Operation.RequestCase.valueOf(name()).getNumber());
+        }
+
         /** Returns true for registrations, renewals, updates and deregistrations. */
         public boolean isWrite() {
             return this == REGISTER || this == RENEW || this == UPDATE || this == DEREGISTER;
@@ -69,8 +89,7 @@ public record HistoryOp(Operation record, Kind kind) {
     }
 
     private ByteString requestBytes() {
-        return (ByteString) record.getField(Operation.getDescriptor()
-                .findFieldByNumber(record.getRequestCase().getNumber()));
+        return (ByteString) record.getField(kind.requestField());
     }
 
     /** Returns the parsed request message. */

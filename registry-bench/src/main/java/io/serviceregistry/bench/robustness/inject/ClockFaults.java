@@ -23,10 +23,10 @@ public final class ClockFaults {
         victims.forEach(node -> {
             // Log-uniform, so that jumps of seconds are as likely as jumps of days.
             long seconds = (long) Math.pow(10, random.nextDouble(MAX_DIGITS));
-            target.clocks().shift(node, Duration.ofSeconds(random.nextBoolean() ? seconds : -seconds));
+            target.environment().clocks().shift(node, Duration.ofSeconds(random.nextBoolean() ? seconds : -seconds));
         });
         return InjectedFault.of(
                 FakeWallClocks.MAX_SHIFT_DELAY.plus(FaultType.randomDuration(500, 4_000, random)),
-                () -> victims.forEach(node -> target.clocks().shift(node, Duration.ZERO)));
+                () -> victims.forEach(node -> target.environment().clocks().shift(node, Duration.ZERO)));
     }
 }

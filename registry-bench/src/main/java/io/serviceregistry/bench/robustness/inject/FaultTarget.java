@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.inject;
 
+import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.testkit.ServerProcess;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -32,21 +32,20 @@ public interface FaultTarget {
     /** Restarts a node that has exited. */
     void restart(String node);
 
-    /** Returns the data directory of a node. */
-    Path dataDirectory(String node);
+    /** Returns the nodes' addresses and files. */
+    RegistryCluster cluster();
+
+    FaultEnvironment environment();
+
+    default Path dataDirectory(String node) {
+        return cluster().dataDirectory(node);
+    }
 
     /** Makes the cluster write a few megabytes to its Raft log. */
     void growLog();
 
     /** Returns the network between the nodes. Only available if the scenario has set up network namespaces. */
-    NetworkNamespaces network();
-
-    /** Returns the addresses on which a node listens for clients and peers. */
-    List<InetSocketAddress> listenAddresses(String node);
-
-    /** Returns the wall clocks of the nodes. Only available if the scenario has set up libfaketime. */
-    FakeWallClocks clocks();
-
-    /** Returns the disks of the nodes. Only available if the scenario has set up disks for power cuts. */
-    PowerLossDisks disks();
+    default NetworkNamespaces network() {
+        return environment().network();
+    }
 }

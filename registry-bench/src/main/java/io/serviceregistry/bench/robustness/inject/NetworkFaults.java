@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /** Network faults between nodes. Clients can still reach every node during these faults. */
@@ -16,30 +17,18 @@ public final class NetworkFaults {
     private static final Duration RESET = Duration.ofMillis(300);
 
     /** Partitions the leader from all other nodes. */
-    public static final FaultType LEADER_ISOLATED = kind(
-            "leader isolation",
-            VictimScope.LEADER,
-            (target, victims, random) -> partition(target, victims, true, true));
+    public static final FaultType LEADER_ISOLATED = kind("leader isolation", VictimScope.LEADER, partition(true, true));
 
     /** All network faults except {@link #SLOW_LINKS}, which has additional requirements on the machine. */
     public static final List<FaultType> ALL = List.of(
             LEADER_ISOLATED,
-            kind(
-                    "partition",
-                    VictimScope.MINORITY,
-                    (target, victims, random) -> partition(target, victims, true, true)),
+            kind("partition", VictimScope.MINORITY, partition(true, true)),
             kind("bridge", VictimScope.ALL, NetworkFaults::bridge),
             kind("ring", VictimScope.ALL, NetworkFaults::ring),
             // Asymmetric partition: a node can send to its peers, but receives nothing from them.
-            kind(
-                    "inbound partition",
-                    VictimScope.ONE,
-                    (target, victims, random) -> partition(target, victims, true, false)),
+            kind("inbound partition", VictimScope.ONE, partition(true, false)),
             // Asymmetric partition: a node receives from its peers, but cannot send to them.
-            kind(
-                    "outbound partition",
-                    VictimScope.ONE,
-                    (target, victims, random) -> partition(target, victims, false, true)),
+            kind("outbound partition", VictimScope.ONE, partition(false, true)),
             kind("packet loss", VictimScope.ONE, (target, victims, random) -> {
                 int percent = random.nextInt(5, 31);
                 fromOthers(target, victims, (other, node) -> target.network().dropPackets(other, node, percent));
@@ -72,10 +61,6 @@ public final class NetworkFaults {
         void disrupt(FaultTarget target, List<String> victims, RandomGenerator random);
     }
 
-    private interface LinkFault {
-        void breakLink(String from, String to);
-    }
-
     /** Returns a network fault that lasts 1 to 8 s, and is healed by clearing the firewall rules of all nodes. */
     private static FaultType kind(String text, VictimScope reach, Disruption harm) {
         return FaultType.of(text, reach, (target, victims, random) -> {
@@ -89,9 +74,9 @@ public final class NetworkFaults {
         return FaultType.randomDuration(MIN_MILLIS, MAX_MILLIS, random);
     }
 
-    /** Drops the traffic from the other nodes to these nodes ({@code in}), in the opposite direction ({@code out}), or both. */
-    private static void partition(FaultTarget target, List<String> nodes, boolean in, boolean out) {
-        fromOthers(target, nodes, (other, node) -> {
+    /** Drops the traffic from the other nodes to the victims ({@code in}), in the opposite direction ({@code out}), or both. */
+    private static Disruption partition(boolean in, boolean out) {
+        return (target, victims, random) -> fromOthers(target, victims, (other, node) -> {
             if (in) {
                 target.network().block(other, node);
             }
@@ -101,12 +86,12 @@ public final class NetworkFaults {
         });
     }
 
-    private static void fromOthers(FaultTarget target, List<String> nodes, LinkFault link) {
+    private static void fromOthers(FaultTarget target, List<String> nodes, BiConsumer<String, String> breakLink) {
         for (String node : nodes) {
             target.markFaulty(node);
             target.nodes().stream()
                     .filter(other -> !nodes.contains(other))
-                    .forEach(other -> link.breakLink(other, node));
+                    .forEach(other -> breakLink.accept(other, node));
         }
     }
 
@@ -150,7 +135,7 @@ public final class NetworkFaults {
     /** Repeatedly partitions and reconnects a node, switching every 0.2 to 1 s. */
     private static InjectedFault flap(FaultTarget target, List<String> victims, RandomGenerator random) {
         for (int i = 0; i < FLAPS; i++) {
-            partition(target, victims, true, true);
+            partition(true, true).disrupt(target, victims, random);
             Polling.sleep(FaultType.randomDuration(200, 1_000, random));
             target.nodes().forEach(target.network()::heal);
             Polling.sleep(FaultType.randomDuration(200, 1_000, random));
@@ -166,7 +151,7 @@ public final class NetworkFaults {
         DelayProxy relay = new DelayProxy(FaultType.randomDuration(10, 200, random), random.nextLong());
         target.markFaulty(node);
         for (String each : target.nodes()) {
-            for (InetSocketAddress address : target.listenAddresses(each)) {
+            for (InetSocketAddress address : target.cluster().listenAddresses(each)) {
                 relay.listen(new InetSocketAddress(network.clientHost(), address.getPort()), address);
             }
         }

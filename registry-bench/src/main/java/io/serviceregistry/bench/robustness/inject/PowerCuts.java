@@ -38,7 +38,9 @@ public final class PowerCuts {
     public static InjectedFault cut(FaultTarget target, List<String> nodes, RandomGenerator random) {
         nodes.forEach(target::markFaulty);
         nodes.forEach(target::expectExit);
-        target.disks().cut(nodes.stream().collect(Collectors.toMap(node -> node, target::process)), random);
+        target.environment()
+                .disks()
+                .cut(nodes.stream().collect(Collectors.toMap(node -> node, target::process)), random);
         return InjectedFault.of(FaultType.randomDuration(0, 2_000, random), () -> nodes.forEach(target::restart));
     }
 

@@ -2,6 +2,7 @@ package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
 import io.serviceregistry.testkit.Polling;
+import io.serviceregistry.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -17,10 +18,7 @@ public final class ProcessFaults {
     });
 
     /** Pauses a minority with SIGSTOP for 0.3 to 8 s, which ranges from less than an election timeout to more than a lease TTL. */
-    public static final FaultType PAUSE = FaultType.of(
-            "pause",
-            VictimScope.MINORITY,
-            (target, victims, random) -> pause(target, victims, FaultType.randomDuration(300, 8_000, random)));
+    public static final FaultType PAUSE = FaultType.of("pause", VictimScope.MINORITY, pause(300));
 
     /** Kills all nodes, and restarts them after three times the workload's longest TTL. No lease may expire because of the outage. */
     public static final FaultType OUTAGE = FaultType.of("outage", VictimScope.ALL, (target, victims, random) -> {
@@ -50,22 +48,20 @@ public final class ProcessFaults {
                         FaultType.randomDuration(200, 3_000, random), () -> order.forEach(target::restart));
             }),
             // Pauses all nodes for 1 to 8 s, which can exceed the TTL of the workload's leases.
-            FaultType.of(
-                    "pause of all nodes",
-                    VictimScope.ALL,
-                    (target, victims, random) ->
-                            pause(target, victims, FaultType.randomDuration(1_000, 8_000, random))),
+            FaultType.of("pause of all nodes", VictimScope.ALL, pause(1_000)),
             FaultType.of("kills in quick succession", VictimScope.ALL, ProcessFaults::killRepeatedly));
 
     private ProcessFaults() {}
 
-    private static InjectedFault pause(FaultTarget target, List<String> victims, Duration time) {
-        victims.forEach(node -> {
-            target.markFaulty(node);
-            target.process(node).pause();
-        });
-        return InjectedFault.of(
-                time, () -> victims.forEach(node -> target.process(node).resume()));
+    private static FaultType.Injector pause(long minMillis) {
+        return (target, victims, random) -> {
+            victims.forEach(target::markFaulty);
+            List<ServerProcess> processes =
+                    victims.stream().map(target::process).toList();
+            processes.forEach(ServerProcess::pause);
+            Duration time = FaultType.randomDuration(minMillis, 8_000, random);
+            return InjectedFault.of(time, () -> processes.forEach(ServerProcess::resume));
+        };
     }
 
     /** Kills and restarts the current leader three times, at intervals shorter than a node's startup time. */

@@ -2,9 +2,11 @@ package io.serviceregistry.bench.robustness.model;
 
 import io.serviceregistry.proto.log.v1.GrantRecord;
 import io.serviceregistry.proto.log.v1.Identity;
+import io.serviceregistry.proto.log.v1.InstanceKey;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.SetGrant;
+import io.serviceregistry.proto.log.v1.WideScope;
 import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.Verb;
 import java.util.Optional;
@@ -13,15 +15,9 @@ import java.util.Optional;
  * Models the authorization of commands, and the commands that change grants. Reads and renewals are authorized outside the log, and are not
  * modeled here.
  */
-final class AccessControlModel {
+record AccessControlModel(ModelState state) {
     private static final int MAX_GRANTS = 10_000;
     private static final String ALL = "*";
-
-    private final ModelState state;
-
-    AccessControlModel(ModelState state) {
-        this.state = state;
-    }
 
     /** Returns the reason for denying a command to its caller, or empty if the command is permitted. */
     Optional<ErrorReason> authorize(LoggedCommand command) {
@@ -31,44 +27,26 @@ final class AccessControlModel {
                 authorize(
                         caller,
                         Verb.VERB_REGISTER,
-                        ModelOverrideScope.of(command.getRegister().getSpec().getKey()));
+                        command.getRegister().getSpec().getKey());
             case UPDATE ->
-                authorize(
-                        caller,
-                        Verb.VERB_REGISTER,
-                        ModelOverrideScope.of(command.getUpdate().getKey()));
+                authorize(caller, Verb.VERB_REGISTER, command.getUpdate().getKey());
             case REPORT_CHECK ->
                 command.hasCaller()
                         ? authorize(
                                 caller,
                                 Verb.VERB_REGISTER,
-                                ModelOverrideScope.of(command.getReportCheck().getKey()))
+                                command.getReportCheck().getKey())
                         : Optional.empty();
             case DEREGISTER ->
-                authorize(
-                        caller,
-                        Verb.VERB_REGISTER,
-                        ModelOverrideScope.of(command.getDeregister().getKey()));
+                authorize(caller, Verb.VERB_REGISTER, command.getDeregister().getKey());
             case SET_OVERRIDE ->
-                authorize(
-                        caller,
-                        Verb.VERB_OPERATE,
-                        ModelOverrideScope.of(command.getSetOverride().getKey()));
+                authorize(caller, Verb.VERB_OPERATE, command.getSetOverride().getKey());
             case CLEAR_OVERRIDE ->
-                authorize(
-                        caller,
-                        Verb.VERB_OPERATE,
-                        ModelOverrideScope.of(command.getClearOverride().getKey()));
+                authorize(caller, Verb.VERB_OPERATE, command.getClearOverride().getKey());
             case SET_WIDE_OVERRIDE ->
-                authorize(
-                        caller,
-                        Verb.VERB_OPERATE,
-                        ModelOverrideScope.of(command.getSetWideOverride().getScope()));
+                authorizeOverride(caller, command.getSetWideOverride().getScope());
             case CLEAR_WIDE_OVERRIDE ->
-                authorize(
-                        caller,
-                        Verb.VERB_OPERATE,
-                        ModelOverrideScope.of(command.getClearWideOverride().getScope()));
+                authorizeOverride(caller, command.getClearWideOverride().getScope());
             case RELEASE_HOLD ->
                 authorize(
                         caller,
@@ -84,9 +62,13 @@ final class AccessControlModel {
         };
     }
 
-    private Optional<ErrorReason> authorize(Identity caller, Verb verb, ModelOverrideScope scope) {
-        return authorize(
-                caller, verb, scope.namespace(), scope.kind() == ModelOverrideScope.Kind.ZONE ? ALL : scope.name());
+    private Optional<ErrorReason> authorize(Identity caller, Verb verb, InstanceKey key) {
+        return authorize(caller, verb, key.getNamespace(), key.getService());
+    }
+
+    private Optional<ErrorReason> authorizeOverride(Identity caller, WideScope wide) {
+        ModelOverrideScope scope = ModelOverrideScope.of(wide);
+        return authorize(caller, Verb.VERB_OPERATE, scope.namespace(), wide.hasService() ? scope.name() : ALL);
     }
 
     private Optional<ErrorReason> authorize(Identity caller, Verb verb, String namespace, String service) {

@@ -13,12 +13,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Models request deduplication and the eviction of stored results: steps 2 and 3 of a command in docs/internals/model.md. */
-final class DeduplicationModel {
-    private final ModelState state;
-
-    DeduplicationModel(ModelState state) {
-        this.state = state;
-    }
+record DeduplicationModel(ModelState state) {
 
     Optional<RequestRecord> find(RequestId request) {
         return Optional.ofNullable(state.requests.get(key(request)));

@@ -11,17 +11,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Models health checks from feature level 5 on: how they are stored, and when a critical check removes its instance. */
-final class HealthCheckModel {
+record HealthCheckModel(ModelState state) {
     static final int LEVEL = 5;
     static final String HIDDEN = "(hidden)";
 
     private static final long TIME_TO_REPORT_MILLIS = 60_000;
-
-    private final ModelState state;
-
-    HealthCheckModel(ModelState state) {
-        this.state = state;
-    }
 
     /** Returns the feature level that a registration or update with these health checks requires. */
     static int levelOf(List<Check> checks, boolean hasOrigin) {

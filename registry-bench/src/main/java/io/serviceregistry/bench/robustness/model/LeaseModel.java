@@ -112,8 +112,7 @@ record LeaseModel(
     private boolean expireIfDue(LeaseRecord lease) {
         InstanceName name = InstanceName.of(lease.getKey());
         InstanceRecord instance = state.instance(name);
-        if (instance.hasLapsedAtMillis()
-                || LeaseExpiryRule.expiresAt(lease, state.graceUntilMillis) > state.nowMillis) {
+        if (instance.hasLapsedAtMillis() || state.expiresAt(lease) > state.nowMillis) {
             return false;
         }
         changes.modify(

@@ -197,4 +197,13 @@ final class ModelState {
     InstanceRecord instance(InstanceName name) {
         return find(name).orElseThrow(() -> new IllegalStateException("a lease without its instance " + name));
     }
+
+    /** Returns the earliest registry time at which a lease may expire, or {@code Long.MAX_VALUE} if it has no TTL. */
+    long expiresAt(LeaseRecord lease) {
+        if (!lease.hasDeadlineMillis()) {
+            return Long.MAX_VALUE;
+        }
+        long deadline = lease.getDeadlineMillis();
+        return Math.max(deadline, Math.min(graceUntilMillis, deadline + lease.getTtlMillis()));
+    }
 }

@@ -21,14 +21,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /** Models how reads present instances in the public API, including their effective status, as specified in docs/internals/model.md. */
-final class ReadModel {
-    private final ModelState state;
-    private final SelfPreservationModel preservation;
-
-    ReadModel(ModelState state, SelfPreservationModel preservation) {
-        this.state = state;
-        this.preservation = preservation;
-    }
+record ReadModel(ModelState state, SelfPreservationModel preservation) {
 
     /** Returns the public view of an instance, without the lease fields that every renewal changes. */
     Instance withoutLease(InstanceRecord instance) {
@@ -60,8 +53,7 @@ final class ReadModel {
         if (lease != null) {
             builder.setRenewals(lease.getRenewals());
             if (lease.hasDeadlineMillis() && !instance.hasLapsedAtMillis()) {
-                builder.setLeaseRemainingMillis(
-                        Math.max(0, LeaseExpiryRule.expiresAt(lease, state.graceUntilMillis) - state.nowMillis));
+                builder.setLeaseRemainingMillis(Math.max(0, state.expiresAt(lease) - state.nowMillis));
             }
         }
         return builder.build();

@@ -265,7 +265,7 @@ public final class RegistryModel {
 
     /** Returns the earliest registry time at which a lease may expire, given the current grace period. */
     public long expiresAtMillis(LeaseRecord lease) {
-        return LeaseExpiryRule.expiresAt(lease, state.graceUntilMillis);
+        return state.expiresAt(lease);
     }
 
     /** Returns all rows of the state, for comparing two models. Request fingerprints are omitted, because only the node computes them. */

@@ -14,17 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Models self-preservation after a mass lease expiry, as specified in docs/internals/model.md. Computes every count by scanning the whole state. */
-final class SelfPreservationModel {
+record SelfPreservationModel(ModelState state) {
     /** The feature level from which self-preservation requires a whole zone, or the whole registry, to be unresponsive. */
     private static final int ZONE_RULE_LEVEL = 3;
 
     private static final long RETENTION_MILLIS = 60_000;
-
-    private final ModelState state;
-
-    SelfPreservationModel(ModelState state) {
-        this.state = state;
-    }
 
     boolean isActive(ServiceName service) {
         return state.holds.containsKey(service);

@@ -6,6 +6,7 @@ import io.serviceregistry.bench.robustness.harness.ReconfigurableCluster;
 import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.testkit.NodeEnvironment;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +30,8 @@ final class BackupRestoreCheck implements AutoCloseable {
         this.report = report;
         this.backup = backup;
         Path directory = plan.directory().resolve("restored-" + nodes);
-        this.planned = new RegistryCluster(CLUSTER_ID, nodes, directory, plan.java(), plan.settings());
+        this.planned = new RegistryCluster(
+                CLUSTER_ID, nodes, directory, plan.java(), plan.settings(), NodeEnvironment.LOOPBACK);
         this.cluster = new ReconfigurableCluster(planned);
     }
 

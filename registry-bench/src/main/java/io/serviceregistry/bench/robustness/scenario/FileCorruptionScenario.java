@@ -130,7 +130,7 @@ final class FileCorruptionScenario extends StorageFaultScenario {
     private Runnable makeUnreachable(List<String> nodes) {
         List<Runnable> returns = new ArrayList<>();
         for (String node : nodes) {
-            if (random.nextBoolean() && cluster.hasNetwork()) {
+            if (random.nextBoolean() && cluster.environment().hasNetwork()) {
                 log(node, "partitioned");
                 cluster.markFaulty(node);
                 cluster.network().isolate(node);

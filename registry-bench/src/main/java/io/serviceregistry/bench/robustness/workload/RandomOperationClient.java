@@ -5,6 +5,7 @@ import io.grpc.MethodDescriptor;
 import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.Outcome;
 import io.serviceregistry.bench.load.FailureReasons;
+import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -36,7 +37,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -162,13 +162,7 @@ public final class RandomOperationClient {
         } else if (choice < 6 && leases.containsKey(key)) {
             request.setPreviousLeaseId(leases.get(key));
         }
-        RegisterRequest built = request.build();
-        RegisterResponse granted = perform(
-                RegistrationServiceGrpc.getRegisterMethod(),
-                built,
-                RegisterResponse::getHeader,
-                Operation.newBuilder().setRegister(built.toByteString()),
-                MAX_ATTEMPTS);
+        RegisterResponse granted = perform(RegistrationServiceGrpc.getRegisterMethod(), request.build());
         if (granted != null) {
             leases.put(key, granted.getLeaseId());
             revisions.put(key, granted.getHeader().getRevision());
@@ -186,13 +180,7 @@ public final class RandomOperationClient {
             return;
         }
         RenewRequest request = RenewRequest.newBuilder().addAllLeaseIds(ids).build();
-        // Never retried: a renewal has no request id, so a retry would be indistinguishable from a second renewal.
-        perform(
-                RegistrationServiceGrpc.getRenewMethod(),
-                request,
-                response -> response.getHeader(),
-                Operation.newBuilder().setRenew(request.toByteString()),
-                1);
+        perform(RegistrationServiceGrpc.getRenewMethod(), request);
     }
 
     private void update(InstanceKey key) {
@@ -210,13 +198,7 @@ public final class RandomOperationClient {
             request.setStatus(
                     random.nextBoolean() ? ReportedStatus.REPORTED_STATUS_DRAINING : ReportedStatus.REPORTED_STATUS_UP);
         }
-        UpdateRequest built = request.build();
-        UpdateResponse updated = perform(
-                RegistrationServiceGrpc.getUpdateMethod(),
-                built,
-                UpdateResponse::getHeader,
-                Operation.newBuilder().setUpdate(built.toByteString()),
-                MAX_ATTEMPTS);
+        UpdateResponse updated = perform(RegistrationServiceGrpc.getUpdateMethod(), request.build());
         if (updated != null) {
             revisions.put(key, updated.getModifiedRevision());
         }
@@ -228,13 +210,7 @@ public final class RandomOperationClient {
         if (leases.containsKey(key) && random.nextInt(4) > 0) {
             request.setLeaseId(leases.get(key));
         }
-        DeregisterRequest built = request.build();
-        perform(
-                RegistrationServiceGrpc.getDeregisterMethod(),
-                built,
-                response -> response.getHeader(),
-                Operation.newBuilder().setDeregister(built.toByteString()),
-                MAX_ATTEMPTS);
+        perform(RegistrationServiceGrpc.getDeregisterMethod(), request.build());
     }
 
     private void get(InstanceKey key) {
@@ -242,12 +218,7 @@ public final class RandomOperationClient {
                 .setKey(key)
                 .setRead(randomReadOptions())
                 .build();
-        GetInstanceResponse found = perform(
-                DiscoveryServiceGrpc.getGetInstanceMethod(),
-                request,
-                GetInstanceResponse::getHeader,
-                Operation.newBuilder().setGet(request.toByteString()),
-                1);
+        GetInstanceResponse found = perform(DiscoveryServiceGrpc.getGetInstanceMethod(), request);
         if (found != null) {
             revisions.put(key, found.getInstance().getModifiedRevision());
         }
@@ -263,12 +234,7 @@ public final class RandomOperationClient {
                 .setWithoutLeaseState(random.nextBoolean())
                 .setRead(randomReadOptions())
                 .build();
-        perform(
-                DiscoveryServiceGrpc.getDiscoverMethod(),
-                request,
-                response -> response.getHeader(),
-                Operation.newBuilder().setDiscover(request.toByteString()),
-                1);
+        perform(DiscoveryServiceGrpc.getDiscoverMethod(), request);
     }
 
     private void list() {
@@ -276,12 +242,7 @@ public final class RandomOperationClient {
                 .setPageSize(1_000)
                 .setRead(randomReadOptions())
                 .build();
-        perform(
-                DiscoveryServiceGrpc.getListServicesMethod(),
-                request,
-                response -> response.getHeader(),
-                Operation.newBuilder().setList(request.toByteString()),
-                1);
+        perform(DiscoveryServiceGrpc.getListServicesMethod(), request);
     }
 
     private ReadOptions randomReadOptions() {
@@ -305,15 +266,15 @@ public final class RandomOperationClient {
                 .build();
     }
 
-    /** Sends a request with retries and records its outcome. Returns the response, or null if the request did not succeed. */
-    private <Q extends Message, R extends Message> @Nullable R perform(
-            MethodDescriptor<Q, R> method,
-            Q request,
-            Function<R, ResponseHeader> header,
-            Operation.Builder operation,
-            int maxAttempts) {
-        boolean isWrite =
-                method.getServiceName() != null && method.getServiceName().equals(RegistrationServiceGrpc.SERVICE_NAME);
+    /**
+     * Sends a request and records its outcome. Returns the response, or null if the request did not succeed. Retries
+     * only requests with a request id: a retried renewal would be indistinguishable from a second one.
+     */
+    private <Q extends Message, R extends Message> @Nullable R perform(MethodDescriptor<Q, R> method, Q request) {
+        HistoryOp.Kind kind = HistoryOp.Kind.of(request);
+        Operation.Builder operation = kind.newOperation(request);
+        boolean isWrite = kind.isWrite();
+        int maxAttempts = isWrite && kind != HistoryOp.Kind.RENEW ? MAX_ATTEMPTS : 1;
         boolean indeterminate = false;
         operation.setClient(number).setCallNanos(history.nanos());
         for (int attempt = 1; ; attempt++) {
@@ -322,10 +283,11 @@ public final class RandomOperationClient {
             try {
                 R response = node.call(method, request, random.nextInt(3) == 0 ? LONG_DEADLINE : SHORT_DEADLINE)
                         .join();
-                registryTimeMillis =
-                        Math.max(registryTimeMillis, header.apply(response).getRegistryTimeMillis());
-                revision = Math.max(revision, header.apply(response).getRevision());
-                history.succeeded(operation, header.apply(response), response);
+                var header = (ResponseHeader)
+                        response.getField(response.getDescriptorForType().findFieldByName("header"));
+                registryTimeMillis = Math.max(registryTimeMillis, header.getRegistryTimeMillis());
+                revision = Math.max(revision, header.getRevision());
+                history.succeeded(operation, header, response);
                 return response;
             } catch (CompletionException failure) {
                 String reason = FailureReasons.reason(failure);
