@@ -53,12 +53,15 @@ final class RegistrationAttempt {
         return lastSent.status() == ReportedStatus.DRAINING && update.isDone();
     }
 
+    /** Returns true if the specs differ only in the fields that {@link #sendUpdate} can change. */
     boolean canUpdateTo(InstanceSpec desired) {
-        InstanceSpec registered = registration.spec();
-        return desired.endpoints().equals(registered.endpoints())
-                && desired.tags().equals(registered.tags())
-                && desired.zone().equals(registered.zone())
-                && desired.lease().equals(registered.lease());
+        return registration
+                .spec()
+                .withChecks(desired.checks())
+                .withStatus(desired.status())
+                .withMetadata(desired.metadata())
+                .withWeight(desired.weight())
+                .equals(desired);
     }
 
     /** Deregisters the instance by lease id, so that a newer registration of the same instance is not affected. */

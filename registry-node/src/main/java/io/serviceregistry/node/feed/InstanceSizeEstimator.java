@@ -1,13 +1,11 @@
 package io.serviceregistry.node.feed;
 
-import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.change.ChangeSet;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Estimates the size of instances without encoding them, to bound the change log, the queues of subscribers and the size of watch messages. */
@@ -35,17 +33,7 @@ public final class InstanceSizeEstimator {
             return 0;
         }
         InstanceSpec spec = view.instance().spec();
-        int bytes =
-                FIXED_BYTES + spec.zone().length() + spec.origin().document().length();
-        for (Endpoint endpoint : spec.endpoints()) {
-            bytes += endpoint.name().length() + endpoint.uri().length();
-        }
-        for (Map.Entry<String, String> entry : spec.metadata().entrySet()) {
-            bytes += entry.getKey().length() + entry.getValue().length();
-        }
-        for (String tag : spec.tags()) {
-            bytes += tag.length();
-        }
+        int bytes = FIXED_BYTES + spec.textLength();
         for (HealthCheck check : spec.checks()) {
             bytes += check.name().length() + check.output().length();
             if (check.probe() != null) {

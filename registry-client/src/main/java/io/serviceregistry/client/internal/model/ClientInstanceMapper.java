@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 
-/** Converts protobuf instances to the public client types. */
+/** Converts protobuf instances to the public client types, and instance specs in both directions. */
 final class ClientInstanceMapper {
 
     private ClientInstanceMapper() {}
@@ -51,6 +51,39 @@ final class ClientInstanceMapper {
                 EnumMappings.REPORTED_STATUS.toPublic(wire.getStatus()),
                 wire.getChecksList().stream().map(ClientCheckMapper::check).toList(),
                 lease(wire.getLease()));
+    }
+
+    static io.serviceregistry.proto.v1.InstanceSpec toWire(InstanceSpec spec) {
+        io.serviceregistry.proto.v1.InstanceSpec.Builder wire = io.serviceregistry.proto.v1.InstanceSpec.newBuilder()
+                .setKey(ClientRequestMapper.key(spec.key()))
+                .putAllMetadata(spec.metadata())
+                .addAllTags(spec.tags())
+                .setZone(spec.zone())
+                .setWeight(spec.weight())
+                .setStatus(EnumMappings.REPORTED_STATUS.toWire(spec.status()))
+                .setLease(toWire(spec.lease()));
+        for (Endpoint endpoint : spec.endpoints()) {
+            wire.addEndpoints(io.serviceregistry.proto.v1.Endpoint.newBuilder()
+                    .setName(endpoint.name())
+                    .setUri(endpoint.uri()));
+        }
+        spec.checks().forEach(check -> wire.addChecks(ClientCheckMapper.toWire(check)));
+        return wire.build();
+    }
+
+    private static io.serviceregistry.proto.v1.LeasePolicy toWire(LeasePolicy lease) {
+        io.serviceregistry.proto.v1.LeasePolicy.Builder wire = io.serviceregistry.proto.v1.LeasePolicy.newBuilder();
+        if (lease.ttl() == null) {
+            wire.setNoTtl(true);
+        } else {
+            wire.setTtlMillis(lease.ttl().toMillis());
+        }
+        if (lease.removeAfter() == null) {
+            wire.setNeverRemove(true);
+        } else {
+            wire.setRemoveAfterMillis(lease.removeAfter().toMillis());
+        }
+        return wire.build();
     }
 
     private static LeasePolicy lease(io.serviceregistry.proto.v1.LeasePolicy wire) {

@@ -1,11 +1,9 @@
 package io.serviceregistry.client.internal.model;
 
 import io.serviceregistry.client.CheckStatus;
-import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
-import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.NamespacesQuery;
 import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
@@ -36,7 +34,7 @@ public final class ClientRequestMapper {
     private ClientRequestMapper() {}
 
     public static RegisterRequest.Builder register(InstanceSpec spec, RegisterCondition condition) {
-        RegisterRequest.Builder request = RegisterRequest.newBuilder().setInstance(spec(spec));
+        RegisterRequest.Builder request = RegisterRequest.newBuilder().setInstance(ClientInstanceMapper.toWire(spec));
         if (condition.absent()) {
             request.setIfAbsent(true);
         } else if (condition.previousLeaseId() != 0) {
@@ -182,39 +180,6 @@ public final class ClientRequestMapper {
                 .setService(key.service())
                 .setInstanceId(key.instanceId())
                 .build();
-    }
-
-    static io.serviceregistry.proto.v1.InstanceSpec spec(InstanceSpec spec) {
-        io.serviceregistry.proto.v1.InstanceSpec.Builder wire = io.serviceregistry.proto.v1.InstanceSpec.newBuilder()
-                .setKey(key(spec.key()))
-                .putAllMetadata(spec.metadata())
-                .addAllTags(spec.tags())
-                .setZone(spec.zone())
-                .setWeight(spec.weight())
-                .setStatus(EnumMappings.REPORTED_STATUS.toWire(spec.status()))
-                .setLease(lease(spec.lease()));
-        for (Endpoint endpoint : spec.endpoints()) {
-            wire.addEndpoints(io.serviceregistry.proto.v1.Endpoint.newBuilder()
-                    .setName(endpoint.name())
-                    .setUri(endpoint.uri()));
-        }
-        spec.checks().forEach(check -> wire.addChecks(ClientCheckMapper.toWire(check)));
-        return wire.build();
-    }
-
-    private static io.serviceregistry.proto.v1.LeasePolicy lease(LeasePolicy lease) {
-        io.serviceregistry.proto.v1.LeasePolicy.Builder wire = io.serviceregistry.proto.v1.LeasePolicy.newBuilder();
-        if (lease.ttl() == null) {
-            wire.setNoTtl(true);
-        } else {
-            wire.setTtlMillis(lease.ttl().toMillis());
-        }
-        if (lease.removeAfter() == null) {
-            wire.setNeverRemove(true);
-        } else {
-            wire.setRemoveAfterMillis(lease.removeAfter().toMillis());
-        }
-        return wire.build();
     }
 
     public static io.serviceregistry.proto.v1.ReadOptions read(ReadOptions read) {

@@ -20,7 +20,7 @@ public final class InstanceProtoEncoder {
     /** Converts an instance to protobuf, without the fields that change on each renewal. */
     public static io.serviceregistry.proto.v1.Instance of(Instance instance) {
         io.serviceregistry.proto.v1.Instance.Builder wire = io.serviceregistry.proto.v1.Instance.newBuilder()
-                .setSpec(ClientRequestMapper.spec(sendable(instance.spec())))
+                .setSpec(ClientInstanceMapper.toWire(sendable(instance.spec())))
                 .setLeaseId(instance.leaseId())
                 .setStatus(effective(instance.status()))
                 .setHeld(instance.held())

@@ -32,6 +32,8 @@ import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.ServiceKey;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.ZoneKey;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -53,23 +55,52 @@ class ClientInstanceMapperTest {
             .withLease(LeasePolicy.ofTtl(Duration.ofSeconds(5)).withRemoveAfter(Duration.ZERO));
 
     @Test
+    void theSampleSetsEveryFieldOfASpec() throws ReflectiveOperationException {
+        InstanceSpec defaults = InstanceSpec.of(InstanceKey.of("other", "i-0"));
+        for (RecordComponent field : InstanceSpec.class.getRecordComponents()) {
+            assertThat(field.getAccessor().invoke(full))
+                    .as(field.getName())
+                    .isNotEqualTo(field.getAccessor().invoke(defaults));
+        }
+    }
+
+    /** A released constructor stays when a field is added, so a method that still calls it would compile and lose the field. */
+    @Test
+    void eachWithMethodKeepsTheOtherFields() throws ReflectiveOperationException {
+        for (RecordComponent field : InstanceSpec.class.getRecordComponents()) {
+            for (Method method : InstanceSpec.class.getMethods()) {
+                if (method.getName().equalsIgnoreCase("with" + field.getName()) && method.getParameterCount() == 1) {
+                    assertThat(method.invoke(full, field.getAccessor().invoke(full)))
+                            .as(method.getName())
+                            .isEqualTo(full);
+                }
+            }
+        }
+        assertThat(full.withEndpoint("", "http://10.0.0.7:80"))
+                .usingRecursiveComparison()
+                .ignoringFields("endpoints")
+                .isEqualTo(full);
+    }
+
+    @Test
     void specRoundTrips() {
-        assertThat(ClientInstanceMapper.spec(ClientRequestMapper.spec(full))).isEqualTo(full);
+        assertThat(ClientInstanceMapper.spec(ClientInstanceMapper.toWire(full))).isEqualTo(full);
     }
 
     @Test
     void leaseWithoutTtlRoundTrips() {
         InstanceSpec endless = full.withLease(LeasePolicy.withoutTtl().withoutRemoval());
-        assertThat(ClientInstanceMapper.spec(ClientRequestMapper.spec(endless))).isEqualTo(endless);
-        assertThat(ClientRequestMapper.spec(endless).getLease().getNoTtl()).isTrue();
-        assertThat(ClientRequestMapper.spec(endless).getLease().getNeverRemove())
+        assertThat(ClientInstanceMapper.spec(ClientInstanceMapper.toWire(endless)))
+                .isEqualTo(endless);
+        assertThat(ClientInstanceMapper.toWire(endless).getLease().getNoTtl()).isTrue();
+        assertThat(ClientInstanceMapper.toWire(endless).getLease().getNeverRemove())
                 .isTrue();
     }
 
     @Test
     void mapsEveryInstanceField() {
         Instance instance = ClientInstanceMapper.instance(io.serviceregistry.proto.v1.Instance.newBuilder()
-                .setSpec(ClientRequestMapper.spec(full))
+                .setSpec(ClientInstanceMapper.toWire(full))
                 .setLeaseId(1)
                 .setStatus(io.serviceregistry.proto.v1.EffectiveStatus.EFFECTIVE_STATUS_DRAINING)
                 .setHeld(true)
@@ -257,7 +288,7 @@ class ClientInstanceMapperTest {
 
     @Test
     void rejectsAnUnrecognizedEnumConstant() {
-        assertThatThrownBy(() -> ClientRequestMapper.spec(full.withStatus(ReportedStatus.UNRECOGNIZED)))
+        assertThatThrownBy(() -> ClientInstanceMapper.toWire(full.withStatus(ReportedStatus.UNRECOGNIZED)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("ReportedStatus: UNRECOGNIZED");
     }

@@ -9,8 +9,6 @@ import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
-import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
 import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -73,7 +71,7 @@ public final class RegistrationOperations {
     public CompletableFuture<Registered> register(
             ApiCaller caller,
             @Nullable RequestId request,
-            UnvalidatedInstance draft,
+            InstanceSpec.Builder draft,
             Condition condition,
             long previousLeaseId) {
         RequestId checked = checked(request);
@@ -92,7 +90,7 @@ public final class RegistrationOperations {
     }
 
     /** Registers an instance only if its current revision is {@code seenRevision}, where 0 means that it must not exist. */
-    public CompletableFuture<CommandPosition> replace(ApiCaller caller, UnvalidatedInstance draft, long seenRevision) {
+    public CompletableFuture<CommandPosition> replace(ApiCaller caller, InstanceSpec.Builder draft, long seenRevision) {
         RegisterInstance command = new RegisterInstance(
                 InstanceValidator.spec("instance", draft),
                 seenRevision == 0 ? Condition.IF_ABSENT : Condition.NONE,
@@ -112,7 +110,7 @@ public final class RegistrationOperations {
     }
 
     /** Updates a registered instance. */
-    public CompletableFuture<Updated> update(ApiCaller caller, @Nullable RequestId request, UnvalidatedUpdate update) {
+    public CompletableFuture<Updated> update(ApiCaller caller, @Nullable RequestId request, UpdateInstance update) {
         RequestId checked = checked(request);
         UpdateInstance command = InstanceValidator.update(update);
         return submissions

@@ -48,8 +48,8 @@ public final class InstanceSanitizer {
     }
 
     /** Clamps a weight to the valid range. */
-    public static long weight(long weight) {
-        return Math.max(1, Math.min(weight, InstanceValidator.MAX_WEIGHT));
+    public static int weight(long weight) {
+        return (int) Math.max(1, Math.min(weight, InstanceValidator.MAX_WEIGHT));
     }
 
     private static boolean isValid(Runnable rule) {

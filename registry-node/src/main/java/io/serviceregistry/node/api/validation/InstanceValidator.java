@@ -1,7 +1,6 @@
 package io.serviceregistry.node.api.validation;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +27,12 @@ import java.util.stream.Stream;
 public final class InstanceValidator {
     public static final int MAX_NAME_BYTES = 255;
     public static final int MAX_SHORT_NAME_BYTES = 64;
+    public static final int MAX_WEIGHT = 1_000_000;
+    public static final long DEFAULT_TTL_MILLIS = 15_000;
+    public static final long MIN_TTL_MILLIS = 1_000;
+    public static final long MAX_TTL_MILLIS = 86_400_000;
+    public static final long DEFAULT_REMOVE_AFTER_MILLIS = 60_000;
+    static final long MAX_REMOVE_AFTER_MILLIS = 604_800_000;
     static final int MAX_ENDPOINTS = 16;
     static final int MAX_METADATA = 64;
     static final int MAX_METADATA_KEY_BYTES = 128;
@@ -37,7 +41,6 @@ public final class InstanceValidator {
     static final int MAX_TAG_BYTES = 128;
     static final int MAX_CHECKS = 16;
     static final int MAX_OUTPUT_BYTES = 1_024;
-    static final int MAX_WEIGHT = 1_000_000;
     static final String DEFAULT_NAMESPACE = "default";
 
     private InstanceValidator() {}
@@ -77,28 +80,34 @@ public final class InstanceValidator {
         return request;
     }
 
-    public static InstanceSpec spec(String path, UnvalidatedInstance draft) {
-        InstanceSpec spec = new InstanceSpec(
-                key(path + ".key", draft.key()),
-                endpoints(path + ".endpoints", draft.endpoints()),
-                metadata(path + ".metadata", draft.metadata()),
-                tags(path + ".tags", draft.tags()),
-                FieldValidator.optionalName(path + ".zone", draft.zone(), MAX_SHORT_NAME_BYTES),
-                draft.weight() == 0 ? InstanceSpec.DEFAULT_WEIGHT : weight(path + ".weight", draft.weight()),
-                draft.status() == null ? DeclaredStatus.UP : draft.status(),
-                checks(path + ".checks", draft.checks()),
-                draft.lease().checkedTtlMillis(path + ".lease"),
-                draft.lease().checkedRemoveAfterMillis(path + ".lease"),
-                origin(path + ".origin", draft.origin()));
-        ProbeValidator.requireTargets(path + ".checks", draft.checks(), spec.endpoints());
+    /** Validates a submitted instance, applies the defaults of its key and checks to the builder, and returns the spec. */
+    public static InstanceSpec spec(String path, InstanceSpec.Builder submitted) {
+        List<HealthCheck> checks = submitted.checks();
+        InstanceSpec spec = submitted
+                .key(key(path + ".key", submitted.key()))
+                .tags(tags(path + ".tags", submitted.tags()))
+                .checks(checks(path + ".checks", checks))
+                .build();
+        endpoints(path + ".endpoints", spec.endpoints());
+        metadata(path + ".metadata", spec.metadata());
+        FieldValidator.optionalName(path + ".zone", spec.zone(), MAX_SHORT_NAME_BYTES);
+        weight(path + ".weight", spec.weight());
+        if (spec.ttlMillis() != InstanceSpec.NO_TTL) {
+            ttlMillis(path + ".lease", spec.ttlMillis());
+        }
+        if (spec.removeAfterMillis() != InstanceSpec.NEVER_REMOVE) {
+            removeAfterMillis(path + ".lease", spec.removeAfterMillis());
+        }
+        origin(path + ".origin", spec.origin());
+        ProbeValidator.requireTargets(path + ".checks", checks, spec.endpoints());
         return spec;
     }
 
-    public static UpdateInstance update(UnvalidatedUpdate update) {
+    public static UpdateInstance update(UpdateInstance update) {
         if (update.status() == null
                 && update.metadata() == null
                 && update.checks() == null
-                && update.weight() == null
+                && update.weight() == UpdateInstance.KEEP_WEIGHT
                 && update.origin() == null) {
             throw FieldValidationException.describing(
                     "status", "absent", "at least one of status, metadata, checks and weight");
@@ -110,7 +119,9 @@ public final class InstanceValidator {
                 update.status(),
                 update.metadata() == null ? null : metadata("metadata.entries", update.metadata()),
                 update.checks() == null ? null : checks("checks.checks", update.checks()),
-                update.weight() == null ? UpdateInstance.KEEP_WEIGHT : weight("weight", update.weight()),
+                update.weight() == UpdateInstance.KEEP_WEIGHT
+                        ? UpdateInstance.KEEP_WEIGHT
+                        : weight("weight", update.weight()),
                 update.origin() == null ? null : origin("origin", update.origin()));
     }
 
@@ -129,11 +140,22 @@ public final class InstanceValidator {
         return FieldValidator.number(field, leaseId, 0, Long.MAX_VALUE);
     }
 
-    private static int weight(String field, long weight) {
-        return (int) FieldValidator.number(field, weight, 1, MAX_WEIGHT);
+    /** Validates a weight, which is unsigned in the public schema. */
+    public static int weight(String field, int weight) {
+        return (int) FieldValidator.number(field, Integer.toUnsignedLong(weight), 1, MAX_WEIGHT);
     }
 
-    private static List<Endpoint> endpoints(String path, List<Endpoint> endpoints) {
+    /** Validates the TTL of the lease at {@code path}. Rejects {@code NO_TTL}. */
+    public static long ttlMillis(String path, long millis) {
+        return FieldValidator.number(path + ".ttl_millis", millis, MIN_TTL_MILLIS, MAX_TTL_MILLIS);
+    }
+
+    /** Validates the removal delay of the lease or check at {@code path}. Rejects the {@code NEVER_REMOVE} of a spec. */
+    public static long removeAfterMillis(String path, long millis) {
+        return FieldValidator.number(path + ".remove_after_millis", millis, 0, MAX_REMOVE_AFTER_MILLIS);
+    }
+
+    private static void endpoints(String path, List<Endpoint> endpoints) {
         FieldValidator.count(path, endpoints.size(), MAX_ENDPOINTS);
         Set<String> names = new HashSet<>();
         for (int i = 0; i < endpoints.size(); i++) {
@@ -145,10 +167,9 @@ public final class InstanceValidator {
             }
             ParsedEndpoint.check(path + '[' + i + "].uri", endpoint.uri());
         }
-        return endpoints;
     }
 
-    private static SortedMap<String, String> metadata(String path, Map<String, String> metadata) {
+    private static SortedMap<String, String> metadata(String path, SortedMap<String, String> metadata) {
         FieldValidator.count(path, metadata.size(), MAX_METADATA);
         long bytes = 0;
         for (Map.Entry<String, String> entry : metadata.entrySet()) {
@@ -160,7 +181,7 @@ public final class InstanceValidator {
                         path + ".value", value, "keys and values of at most 8192 bytes in all");
             }
         }
-        return new TreeMap<>(metadata);
+        return metadata;
     }
 
     private static List<String> tags(String path, List<String> tags) {
@@ -191,11 +212,7 @@ public final class InstanceValidator {
                     check.status(),
                     FieldValidator.text(field + ".output", check.output(), MAX_OUTPUT_BYTES),
                     check.probe() == null ? null : ProbeValidator.probe(field + ".probe", check.probe()),
-                    FieldValidator.number(
-                            field + ".remove_after_millis",
-                            check.removeAfterMillis(),
-                            0,
-                            LeaseOptions.MAX_REMOVE_AFTER_MILLIS),
+                    removeAfterMillis(field, check.removeAfterMillis()),
                     HealthCheck.NO_TIMESTAMP));
         }
         ProbeValidator.checkTotalSize(

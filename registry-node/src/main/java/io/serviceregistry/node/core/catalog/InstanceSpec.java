@@ -1,8 +1,10 @@
 package io.serviceregistry.node.core.catalog;
 
+import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.lease.Lease;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,32 +48,6 @@ public record InstanceSpec(
         }
     }
 
-    /** Creates a spec without protocol-specific data. */
-    public InstanceSpec(
-            InstanceKey key,
-            List<Endpoint> endpoints,
-            SortedMap<String, String> metadata,
-            List<String> tags,
-            String zone,
-            int weight,
-            DeclaredStatus status,
-            List<HealthCheck> checks,
-            long ttlMillis,
-            long removeAfterMillis) {
-        this(
-                key,
-                endpoints,
-                metadata,
-                tags,
-                zone,
-                weight,
-                status,
-                checks,
-                ttlMillis,
-                removeAfterMillis,
-                InstanceOrigin.NONE);
-    }
-
     private static List<HealthCheck> sorted(List<HealthCheck> checks) {
         return checks.stream().sorted((a, b) -> a.name().compareTo(b.name())).toList();
     }
@@ -93,6 +69,31 @@ public record InstanceSpec(
                 .ttlMillis(ttlMillis)
                 .removeAfterMillis(removeAfterMillis)
                 .origin(origin);
+    }
+
+    /** Returns the lowest feature level at which every member can apply and store this spec. */
+    public int requiredLevel() {
+        for (HealthCheck check : checks) {
+            if (!check.isBasic()) {
+                return FeatureLevel.PROBES;
+            }
+        }
+        return origin.equals(InstanceOrigin.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+    }
+
+    /** Returns the total length of the strings in this spec, apart from its key and its checks. Used to estimate its size. */
+    public int textLength() {
+        int length = zone.length() + origin.document().length();
+        for (Endpoint endpoint : endpoints) {
+            length += endpoint.name().length() + endpoint.uri().length();
+        }
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            length += entry.getKey().length() + entry.getValue().length();
+        }
+        for (String tag : tags) {
+            length += tag.length();
+        }
+        return length;
     }
 
     /** Returns the health check with the given name, or empty if there is none. */
@@ -135,8 +136,8 @@ public record InstanceSpec(
     }
 
     /**
-     * A builder of instance specs. Code that must copy every field, such as a codec, should use the constructor, so that the compiler
-     * reports a missing field.
+     * A builder of instance specs, and the form in which a protocol server submits an instance for validation. Tags and checks keep the order
+     * of the request until {@link #build}, so that a validation error can name their index.
      */
     public static final class Builder {
         private InstanceKey key;
@@ -153,6 +154,18 @@ public record InstanceSpec(
 
         private Builder(InstanceKey key) {
             this.key = key;
+        }
+
+        public InstanceKey key() {
+            return key;
+        }
+
+        public List<String> tags() {
+            return tags;
+        }
+
+        public List<HealthCheck> checks() {
+            return checks;
         }
 
         public Builder key(InstanceKey value) {

@@ -2,9 +2,9 @@ package io.serviceregistry.node.protocol.consul;
 
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
-import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
@@ -70,7 +70,7 @@ record ConsulMaintenanceHandler(
         return registrations.update(
                 call.caller(),
                 null,
-                new UnvalidatedUpdate(
+                new UpdateInstance(
                         listing.key(),
                         listing.leaseId(),
                         listing.view().instance().modifiedRevision(),
@@ -79,7 +79,7 @@ record ConsulMaintenanceHandler(
                                 : maintenance.status(),
                         null,
                         null,
-                        null,
+                        UpdateInstance.KEEP_WEIGHT,
                         listing.isConsulRegistered()
                                 ? listing.document().with(maintenance).toOrigin()
                                 : null));

@@ -3,10 +3,10 @@ package io.serviceregistry.node.protocol.consul;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
@@ -280,7 +280,7 @@ public record ConsulRegistrationHandler(
             RegistrationOperations registrations,
             ApiCaller caller,
             ConsulCatalog authorized,
-            UnvalidatedInstance draft) {
+            InstanceSpec.Builder draft) {
         return registrations.replace(
                 caller,
                 draft,

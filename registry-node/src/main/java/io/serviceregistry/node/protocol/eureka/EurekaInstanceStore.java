@@ -7,14 +7,13 @@ import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
-import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
@@ -22,6 +21,7 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -73,7 +73,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
     }
 
     CompletableFuture<HttpStatus> register(@Nullable Instance existing, EurekaInstance next) {
-        UnvalidatedInstance draft = EurekaMapper.draft(existing == null ? key : existing.key(), next);
+        InstanceSpec.Builder draft = EurekaMapper.draft(existing == null ? key : existing.key(), next);
         return ok(
                 operations.registrations().replace(caller, draft, existing == null ? 0 : existing.modifiedRevision()));
     }
@@ -93,10 +93,16 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
     }
 
     CompletableFuture<HttpStatus> addMetadata(Instance existing, Map<String, String> entries) {
-        Map<String, String> metadata = new TreeMap<>(existing.spec().metadata());
+        SortedMap<String, String> metadata = new TreeMap<>(existing.spec().metadata());
         metadata.putAll(entries);
-        return update(new UnvalidatedUpdate(
-                existing.key(), existing.leaseId(), existing.modifiedRevision(), null, metadata, null, null));
+        return update(new UpdateInstance(
+                existing.key(),
+                existing.leaseId(),
+                existing.modifiedRevision(),
+                null,
+                metadata,
+                null,
+                UpdateInstance.KEEP_WEIGHT));
     }
 
     CompletableFuture<HttpStatus> setOverride(Instance existing, EurekaStatus status) {
@@ -127,9 +133,9 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
      * registry gets a new lease too, which fences a cancellation from the previous side. A weight that was set through another protocol is
      * kept until the weight in the metadata changes.
      */
-    private static Optional<UnvalidatedUpdate> asUpdate(Instance existing, EurekaInstance next) {
+    private static Optional<UpdateInstance> asUpdate(Instance existing, EurekaInstance next) {
         EurekaInstance current = EurekaMapper.instance(existing);
-        UnvalidatedInstance draft = EurekaMapper.draft(existing.key(), next);
+        InstanceSpec draft = EurekaMapper.draft(existing.key(), next).build();
         InstanceSpec spec = existing.spec();
         if (current.copy() != next.copy()
                 || !current.ttl().equals(next.ttl())
@@ -138,8 +144,8 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                 || !spec.zone().equals(draft.zone())) {
             return Optional.empty();
         }
-        Long weight = current.weight() == next.weight() ? null : Long.valueOf(draft.weight());
-        return Optional.of(new UnvalidatedUpdate(
+        int weight = current.weight() == next.weight() ? UpdateInstance.KEEP_WEIGHT : draft.weight();
+        return Optional.of(new UpdateInstance(
                 existing.key(),
                 existing.leaseId(),
                 existing.modifiedRevision(),
@@ -150,7 +156,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                 draft.origin()));
     }
 
-    private CompletableFuture<HttpStatus> update(UnvalidatedUpdate update) {
+    private CompletableFuture<HttpStatus> update(UpdateInstance update) {
         return ok(operations.registrations().update(caller, null, update));
     }
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.simple;
 
-import io.serviceregistry.node.api.validation.LeaseOptions;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import java.util.OptionalLong;
 
 /** The request body formats by which clients of the simple HTTP API identify an instance. The format is detected from the fields. */
@@ -46,15 +46,10 @@ enum BodyFormat {
         return addressField;
     }
 
-    /** Returns the lease terms for a body. An expired instance is removed after one more TTL; until then a heartbeat revives it. */
-    LeaseOptions lease(LenientJsonObject body) {
-        OptionalLong given =
-                body.findNumber(TTL, LeaseOptions.MIN_TTL_MILLIS / 1_000, LeaseOptions.MAX_TTL_MILLIS / 1_000);
-        OptionalLong seconds = given.isPresent() ? given : ttlSeconds;
-        if (seconds.isEmpty()) {
-            return new LeaseOptions(null, true, null, false);
-        }
-        long millis = seconds.getAsLong() * 1_000;
-        return new LeaseOptions(millis, false, millis, false);
+    /** Returns the TTL in seconds that a body gives, or this format's default. Empty if the lease never expires. */
+    OptionalLong ttlSeconds(LenientJsonObject body) {
+        OptionalLong given = body.findNumber(
+                TTL, InstanceValidator.MIN_TTL_MILLIS / 1_000, InstanceValidator.MAX_TTL_MILLIS / 1_000);
+        return given.isPresent() ? given : ttlSeconds;
     }
 }

@@ -1,30 +1,32 @@
 package io.serviceregistry.node.protocol.simple;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Maps the body of a registration in the simple HTTP API to the input of the register operation. */
 final class RegistrationBodyMapper {
     static final String ROLES = "authorizedRoles";
-    private static final long MAX_WEIGHT = 1_000_000;
 
     private RegistrationBodyMapper() {}
 
-    static UnvalidatedInstance draft(InstanceReference target, LenientJsonObject body) {
-        return new UnvalidatedInstance(
-                target.key(),
-                endpoints(target, body),
-                metadata(body),
-                body.findStrings("tags").orElse(List.of()),
-                "",
-                body.findNumber("weight", 1, MAX_WEIGHT).orElse(0),
-                null,
-                List.of(),
-                target.format().lease(body));
+    static InstanceSpec.Builder draft(InstanceReference target, LenientJsonObject body) {
+        InstanceSpec.Builder spec = InstanceSpec.builder(target.key())
+                .endpoints(endpoints(target, body))
+                .metadata(new TreeMap<>(metadata(body)))
+                .tags(body.findStrings("tags").orElse(List.of()))
+                .removeAfterMillis(InstanceValidator.DEFAULT_REMOVE_AFTER_MILLIS);
+        body.findNumber("weight", 1, InstanceValidator.MAX_WEIGHT).ifPresent(weight -> spec.weight((int) weight));
+        // An expired instance is removed after one more TTL. Until then, a heartbeat revives it.
+        target.format()
+                .ttlSeconds(body)
+                .ifPresent(seconds -> spec.ttlMillis(seconds * 1_000).removeAfterMillis(seconds * 1_000));
+        return spec;
     }
 
     /** Returns the endpoints, starting with the instance's address as the primary endpoint. */

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.sync.consul;
 
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
@@ -30,7 +30,7 @@ public final class ConsulBridge {
     private final ConsulAgentClient agent;
     private final ConsulCatalogCache catalogs;
     private final LocalRegistry registry;
-    private final Reconciler<InstanceKey, UnvalidatedInstance, ConsulInstance> imports;
+    private final Reconciler<InstanceKey, InstanceSpec, ConsulInstance> imports;
     private final Reconciler<ConsulExporter.Location, ConsulInstance, String> exports;
     private final BridgeLog log = new BridgeLog();
     private final List<String> problems = new ArrayList<>();

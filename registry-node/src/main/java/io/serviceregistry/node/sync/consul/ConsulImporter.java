@@ -3,7 +3,6 @@ package io.serviceregistry.node.sync.consul;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -29,12 +28,14 @@ import java.util.function.Consumer;
  */
 record ConsulImporter(
         RemoteConsulCatalog remote, ConsulCatalog local, LocalRegistry registry, Consumer<String> problems)
-        implements Reconciler.Adapter<InstanceKey, UnvalidatedInstance, ConsulInstance> {
+        implements Reconciler.Adapter<InstanceKey, InstanceSpec, ConsulInstance> {
     @Override
-    public Inventory<InstanceKey, UnvalidatedInstance> source() {
+    public Inventory<InstanceKey, InstanceSpec> source() {
         return Inventory.of(
-                remote.originals.stream().map(original -> original.toDraft(local.namespace(), true)),
-                UnvalidatedInstance::key,
+                remote.originals.stream()
+                        .map(original ->
+                                original.toDraft(local.namespace(), true).build()),
+                InstanceSpec::key,
                 any -> false, // the remote catalog has separated the copies, whose keys differ
                 key -> remote.failedServices.contains(
                         ConsulServiceNames.toConsul(key.service().service())));
@@ -47,7 +48,7 @@ record ConsulImporter(
     }
 
     @Override
-    public boolean isUpToDate(ConsulInstance copy, UnvalidatedInstance original) {
+    public boolean isUpToDate(ConsulInstance copy, InstanceSpec original) {
         InstanceSpec spec = copy.spec();
         return spec.origin().equals(original.origin())
                 && spec.metadata().equals(original.metadata())
@@ -56,12 +57,12 @@ record ConsulImporter(
     }
 
     @Override
-    public void put(Map<InstanceKey, UnvalidatedInstance> originals, BiConsumer<InstanceKey, String> rejected)
+    public void put(Map<InstanceKey, InstanceSpec> originals, BiConsumer<InstanceKey, String> rejected)
             throws IOException {
         RegistrationOperations registrations = registry.operations().registrations();
         registry.writeAll(
                 originals,
-                draft -> ConsulRegistrationHandler.replace(registrations, ApiCaller.INTERNAL, local, draft),
+                spec -> ConsulRegistrationHandler.replace(registrations, ApiCaller.INTERNAL, local, spec.toBuilder()),
                 (key, failure) -> rejected.accept(key, String.valueOf(failure.getMessage())));
     }
 

@@ -74,17 +74,8 @@ class NamespaceListerTest {
     }
 
     private static InstanceSpec in(String namespace) {
-        InstanceSpec spec = Fixtures.spec("orders/i-1");
-        return new InstanceSpec(
-                InstanceKey.of(namespace, "orders", "i-1"),
-                spec.endpoints(),
-                spec.metadata(),
-                spec.tags(),
-                spec.zone(),
-                spec.weight(),
-                spec.status(),
-                spec.checks(),
-                spec.ttlMillis(),
-                spec.removeAfterMillis());
+        return Fixtures.spec("orders/i-1").toBuilder()
+                .key(InstanceKey.of(namespace, "orders", "i-1"))
+                .build();
     }
 }

@@ -8,14 +8,12 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations.Registered;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
-import io.serviceregistry.node.api.validation.LeaseOptions;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
-import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
 import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -23,7 +21,6 @@ import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -43,7 +40,7 @@ class RegistrationOperationsTest {
 
     @Test
     void appliesDefaultsToOmittedFields() {
-        Registered registered = register(LeaseOptions.DEFAULT);
+        Registered registered = register(15_000, 60_000);
         InstanceSpec spec = ((RegisterInstance) log.lastCommand()).spec();
         assertThat(spec.key()).isEqualTo(InstanceKey.of("default", "payments", "i-1"));
         assertThat(spec.weight()).isEqualTo(100);
@@ -58,8 +55,8 @@ class RegistrationOperationsTest {
     void rejectsAnUnpairedSurrogate() {
         // Nodes would diverge: the receiving node would store the surrogate, and the others would read a question mark
         // from the log.
-        UnvalidatedUpdate update = new UnvalidatedUpdate(
-                Fixtures.key("payments/i-1"), 0, 0, null, Map.of("name", "broken \uD83D"), null, null);
+        UpdateInstance update = new UpdateInstance(
+                Fixtures.key("payments/i-1"), 0, 0, null, Fixtures.metadata("name", "broken \uD83D"), null, 0);
         assertThatThrownBy(() -> registrations.update(CALLER, null, update))
                 .isInstanceOfSatisfying(
                         FieldValidationException.class,
@@ -69,7 +66,7 @@ class RegistrationOperationsTest {
 
     @Test
     void acceptsALeaseWithoutTtlOrRemoval() {
-        assertThat(register(new LeaseOptions(null, true, null, true)).ttlMillis())
+        assertThat(register(InstanceSpec.NO_TTL, InstanceSpec.NEVER_REMOVE).ttlMillis())
                 .isZero();
         InstanceSpec spec = ((RegisterInstance) log.lastCommand()).spec();
         assertThat(spec.ttlMillis()).isEqualTo(InstanceSpec.NO_TTL);
@@ -86,8 +83,8 @@ class RegistrationOperationsTest {
         ", REGISTRATION"
     })
     void prioritizesDrainingAndDeregistrationOverRegistration(@Nullable DeclaredStatus status, WritePriority lane) {
-        register(LeaseOptions.DEFAULT);
-        UnvalidatedUpdate update = new UnvalidatedUpdate(Fixtures.key("payments/i-1"), 0, 0, status, null, null, 7L);
+        register(15_000, 60_000);
+        UpdateInstance update = new UpdateInstance(Fixtures.key("payments/i-1"), 0, 0, status, null, null, 7);
         registrations.update(CALLER, null, update).join();
         assertThat(log.last().lane()).isEqualTo(lane);
 
@@ -97,8 +94,8 @@ class RegistrationOperationsTest {
 
     @Test
     void acceptsLeaseIdsInAnyOrder() {
-        long first = register(LeaseOptions.DEFAULT).leaseId();
-        long second = register(LeaseOptions.DEFAULT).leaseId();
+        long first = register(15_000, 60_000).leaseId();
+        long second = register(15_000, 60_000).leaseId();
         CommandOutcome.Renewed renewed = registrations
                 .renew(CALLER, new long[] {99, second, first})
                 .join()
@@ -106,9 +103,10 @@ class RegistrationOperationsTest {
         assertThat(renewed).isEqualTo(new CommandOutcome.Renewed(List.of(), List.of(first), List.of(99L)));
     }
 
-    private Registered register(LeaseOptions lease) {
-        UnvalidatedInstance draft = new UnvalidatedInstance(
-                InstanceKey.of("", "payments", "i-1"), List.of(), Map.of(), List.of(), "", 0, null, List.of(), lease);
+    private Registered register(long ttlMillis, long removeAfterMillis) {
+        InstanceSpec.Builder draft = InstanceSpec.builder(InstanceKey.of("", "payments", "i-1"))
+                .ttlMillis(ttlMillis)
+                .removeAfterMillis(removeAfterMillis);
         return registrations.register(CALLER, null, draft, Condition.NONE, 0).join();
     }
 }

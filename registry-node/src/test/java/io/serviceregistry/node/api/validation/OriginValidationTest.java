@@ -26,6 +26,6 @@ class OriginValidationTest {
 
     private static UpdateInstance update(InstanceOrigin origin) {
         return InstanceValidator.update(
-                new UnvalidatedUpdate(Fixtures.key("shop/i-1"), 0, 0, null, null, null, null, origin));
+                new UpdateInstance(Fixtures.key("shop/i-1"), 0, 0, null, null, null, 0, origin));
     }
 }

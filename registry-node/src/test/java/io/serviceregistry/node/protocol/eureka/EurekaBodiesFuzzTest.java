@@ -75,6 +75,7 @@ class EurekaBodiesFuzzTest {
                         EurekaInstance accepted = read(bytes);
                         assertThat(EurekaMapper.draft(
                                                 EurekaMapper.key("default", accepted.app(), accepted.id()), accepted)
+                                        .build()
                                         .weight())
                                 .isPositive();
                         assertThatCode(() -> DocumentBuilderFactory.newDefaultNSInstance()

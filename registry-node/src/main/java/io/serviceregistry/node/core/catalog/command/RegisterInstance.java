@@ -1,7 +1,5 @@
 package io.serviceregistry.node.core.catalog.command;
 
-import io.serviceregistry.node.core.catalog.HealthCheck;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -47,12 +45,7 @@ public record RegisterInstance(InstanceSpec spec, Condition condition, long prev
 
     @Override
     public int requiredLevel() {
-        for (HealthCheck check : spec.checks()) {
-            if (!check.isBasic()) {
-                return FeatureLevel.PROBES;
-            }
-        }
-        return spec.origin().equals(InstanceOrigin.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+        return spec.requiredLevel();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.serviceregistry.node.protocol.consul.model;
 
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
-import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredStatus;
@@ -10,6 +9,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -157,20 +157,20 @@ public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
      * Returns the update that sets the result of a TTL check with its own timer and restarts the timer. The update is conditional on the
      * instance's current revision.
      */
-    public UnvalidatedUpdate checkUpdate(ConsulInstanceData.CheckLabel label, CheckStatus status, String output) {
+    public UpdateInstance checkUpdate(ConsulInstanceData.CheckLabel label, CheckStatus status, String output) {
         String name = label.key(document.checks().indexOf(label));
         List<HealthCheck> checks = spec().checks().stream()
                 .map(check ->
                         check.name().equals(name) ? check.withResult(status, output, HealthCheck.NO_TIMESTAMP) : check)
                 .toList();
-        return new UnvalidatedUpdate(
+        return new UpdateInstance(
                 key(),
                 leaseId(),
                 view.instance().modifiedRevision(),
                 null,
                 null,
                 checks,
-                null,
+                UpdateInstance.KEEP_WEIGHT,
                 document.withHeartbeat(label).toOrigin());
     }
 

@@ -3,19 +3,20 @@ package io.serviceregistry.node.protocol.consul.model;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
-import io.serviceregistry.node.api.validation.LeaseOptions;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -199,9 +200,9 @@ public record ConsulRegistration(
      * Converts this registration to a registry instance. Tags and metadata that violate the registry's rules, such as the routing rules of
      * fabio and Traefik, remain visible to Consul clients only.
      */
-    public UnvalidatedInstance toDraft(String namespace, boolean copied) {
+    public InstanceSpec.Builder toDraft(String namespace, boolean copied) {
         Map<String, String> extraMeta = extraMeta();
-        Map<String, String> metadata = new TreeMap<>(meta);
+        SortedMap<String, String> metadata = new TreeMap<>(meta);
         metadata.keySet().removeAll(extraMeta.keySet());
         ConsulInstanceData document = new ConsulInstanceData(node, service, labels(), maintenance, copied, extraMeta);
         if (document.checks().stream()
@@ -223,17 +224,22 @@ public record ConsulRegistration(
             named.add(check.toCheck(key, endpoint));
         }
         String zone = meta.getOrDefault("zone", node.meta().getOrDefault("zone", ""));
-        return new UnvalidatedInstance(
-                key(namespace),
-                endpoints,
-                metadata,
-                InstanceSanitizer.tags(service.tags().stream()),
-                InstanceSanitizer.zone(zone),
-                ConsulWeights.toRegistry(service.passing()),
-                maintenance.status(),
-                named,
-                lease(),
-                document.toOrigin());
+        InstanceSpec.Builder spec = InstanceSpec.builder(key(namespace))
+                .endpoints(endpoints)
+                .metadata(metadata)
+                .tags(InstanceSanitizer.tags(service.tags().stream()))
+                .zone(InstanceSanitizer.zone(zone))
+                .weight(ConsulWeights.toRegistry(service.passing()))
+                .status(maintenance.status())
+                .checks(named)
+                .origin(document.toOrigin());
+        // An expired instance is removed only if its check sets DeregisterCriticalServiceAfter, because Spring Cloud
+        // Consul 5 never re-registers.
+        findLeaseCheck()
+                .ifPresent(ttl -> spec.ttlMillis(Math.max(InstanceValidator.MIN_TTL_MILLIS, ttl.ttlMillis()))
+                        .removeAfterMillis(
+                                ttl.removeAfterMillis() == 0 ? InstanceSpec.NEVER_REMOVE : ttl.removeAfterMillis()));
+        return spec;
     }
 
     /**
@@ -270,7 +276,7 @@ public record ConsulRegistration(
     /** Returns the check that becomes the instance's lease: the first TTL check whose TTL does not exceed the maximum lease TTL. */
     private Optional<ConsulCheckDefinition> findLeaseCheck() {
         return checks.stream()
-                .filter(check -> check.ttlMillis() != 0 && check.ttlMillis() <= LeaseOptions.MAX_TTL_MILLIS)
+                .filter(check -> check.ttlMillis() != 0 && check.ttlMillis() <= InstanceValidator.MAX_TTL_MILLIS)
                 .findFirst();
     }
 
@@ -280,20 +286,6 @@ public record ConsulRegistration(
         return checks.stream()
                 .map(check -> check.label().withTimer(lease.equals(Optional.of(check)) ? 0 : check.ttlMillis(), 0))
                 .toList();
-    }
-
-    /**
-     * Returns the lease terms. An expired instance is removed only if its check sets {@code DeregisterCriticalServiceAfter}, because Spring
-     * Cloud Consul 5 never re-registers.
-     */
-    private LeaseOptions lease() {
-        return findLeaseCheck()
-                .map(ttl -> new LeaseOptions(
-                        Math.max(LeaseOptions.MIN_TTL_MILLIS, ttl.ttlMillis()),
-                        false,
-                        ttl.removeAfterMillis(),
-                        ttl.removeAfterMillis() == 0))
-                .orElse(new LeaseOptions(null, true, null, true));
     }
 
     private static HostPort address(ConsulJsonObject tagged) {

@@ -12,7 +12,7 @@ public record ConsulWeights(int passing, int warning) {
     private static final int UNIT = InstanceSpec.DEFAULT_WEIGHT;
     private static final int MAX_CONSUL_WEIGHT = 65_535;
 
-    static long toRegistry(long passing) {
+    static int toRegistry(long passing) {
         return InstanceSanitizer.weight(passing * UNIT);
     }
 

@@ -7,9 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
-import io.serviceregistry.node.api.validation.LeaseOptions;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
 import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.Instance;
@@ -61,7 +60,7 @@ public final class EurekaMapper {
      * long, and clients whose heartbeat interval equals the duration depend on that. As in Eureka, an expired instance is removed at once.
      * A duration above the registry's maximum TTL means that the client sends no heartbeats.
      */
-    public static UnvalidatedInstance draft(InstanceKey key, EurekaInstance instance) {
+    public static InstanceSpec.Builder draft(InstanceKey key, EurekaInstance instance) {
         SortedMap<String, String> all = instance.metadata();
         SortedMap<String, String> valid = InstanceSanitizer.metadata(all);
         Map<String, String> rest = new TreeMap<>(all);
@@ -69,25 +68,25 @@ public final class EurekaMapper {
         String amazonZone =
                 instance.json().at("/dataCenterInfo/metadata/availability-zone").asText();
         long durationMillis = instance.ttl().toMillis();
-        long ttlMillis = Math.min(2 * durationMillis, LeaseOptions.MAX_TTL_MILLIS);
-        return new UnvalidatedInstance(
-                key,
-                endpoints(instance.json()),
-                valid,
-                InstanceSanitizer.tags(
-                        Stream.of(all.getOrDefault("tags", "").split(",")).map(String::strip)),
-                InstanceSanitizer.zone(all.getOrDefault("zone", amazonZone).strip()),
-                weight(instance),
-                instance.status().registryStatus(),
-                List.of(),
-                new LeaseOptions(ttlMillis, durationMillis > LeaseOptions.MAX_TTL_MILLIS, 0L, false),
-                new InstanceOrigin(
+        long ttlMillis = Math.min(2 * durationMillis, InstanceValidator.MAX_TTL_MILLIS);
+        return InstanceSpec.builder(key)
+                .endpoints(endpoints(instance.json()))
+                .metadata(valid)
+                .tags(InstanceSanitizer.tags(
+                        Stream.of(all.getOrDefault("tags", "").split(",")).map(String::strip)))
+                .zone(InstanceSanitizer.zone(
+                        all.getOrDefault("zone", amazonZone).strip()))
+                .weight(weight(instance))
+                .status(instance.status().registryStatus())
+                .ttlMillis(durationMillis > InstanceValidator.MAX_TTL_MILLIS ? InstanceSpec.NO_TTL : ttlMillis)
+                .removeAfterMillis(0)
+                .origin(new InstanceOrigin(
                         instance.copy() ? PEER_ORIGIN : CLIENT_ORIGIN,
                         instance.withMetadata(rest).json().toString()));
     }
 
     /** Returns the weight in registry units. Eureka's default weight of 1 maps to the registry's default weight. */
-    static long weight(EurekaInstance instance) {
+    static int weight(EurekaInstance instance) {
         return InstanceSanitizer.weight(instance.weight() * InstanceSpec.DEFAULT_WEIGHT);
     }
 

@@ -56,7 +56,7 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
                 observer,
                 caller -> granting.set(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         AccessControlMapper.command(request)),
                 position -> SetGrantResponse.newBuilder()
                         .setHeader(headers.of(position))
@@ -69,7 +69,7 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
                 observer,
                 caller -> granting.revoke(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         request.getWho()),
                 position -> RevokeGrantResponse.newBuilder()
                         .setHeader(headers.of(position))
@@ -100,7 +100,7 @@ public final class AccessGrpcService extends AccessServiceGrpc.AccessServiceImpl
                 observer,
                 caller -> granting.setClosed(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         AccessControlMapper.closed(request)),
                 position -> SetAccessModeResponse.newBuilder()
                         .setHeader(headers.of(position))

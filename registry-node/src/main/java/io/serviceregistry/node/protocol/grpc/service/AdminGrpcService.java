@@ -178,7 +178,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                 caller -> administration
                         .setOverride(
                                 caller,
-                                request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                                GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                                 GrpcRequestMapper.scope(request),
                                 GrpcRequestMapper.overrideStatus(request.getStatus(), request.getStatusValue()),
                                 request.getReason(),
@@ -202,7 +202,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                 observer,
                 caller -> administration.clearOverride(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         GrpcRequestMapper.scope(request)),
                 position -> ClearOverrideResponse.newBuilder()
                         .setHeader(headers.of(position))
@@ -234,7 +234,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
                 observer,
                 caller -> administration.releaseHold(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         new ServiceKey(request.getNamespace(), request.getService())),
                 position -> ReleaseHoldResponse.newBuilder()
                         .setHeader(headers.of(position))

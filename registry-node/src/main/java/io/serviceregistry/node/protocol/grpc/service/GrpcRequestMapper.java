@@ -10,9 +10,7 @@ import io.serviceregistry.node.api.operation.WatchParameters;
 import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.request.ReadParameters.Level;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
-import io.serviceregistry.node.api.validation.LeaseOptions;
-import io.serviceregistry.node.api.validation.UnvalidatedInstance;
-import io.serviceregistry.node.api.validation.UnvalidatedUpdate;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.NodeAddresses;
@@ -20,16 +18,15 @@ import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredStatus;
-import io.serviceregistry.node.core.catalog.Endpoint;
-import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
-import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
+import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.proto.v1.AddMemberRequest;
@@ -38,14 +35,9 @@ import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.InstanceFilter;
-import io.serviceregistry.proto.v1.InstanceSpec;
-import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.ListChangesRequest;
-import io.serviceregistry.proto.v1.ProbeKind;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.ReportCheckRequest;
-import io.serviceregistry.proto.v1.ReportedStatus;
-import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -64,13 +56,6 @@ import org.jspecify.annotations.Nullable;
  * operations validate the values.
  */
 final class GrpcRequestMapper {
-    private static final Map<ReportedStatus, DeclaredStatus> STATUSES =
-            ProtoEnumMapper.fromSchema(DeclaredStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
-    private static final Map<io.serviceregistry.proto.v1.CheckStatus, CheckStatus> CHECK_STATUSES =
-            ProtoEnumMapper.fromSchema(
-                    CheckStatus.class, io.serviceregistry.proto.v1.CheckStatus.class, "CHECK_STATUS_");
-    private static final Map<ProbeKind, ProbeSpec.Kind> PROBE_KINDS =
-            ProtoEnumMapper.fromSchema(ProbeSpec.Kind.class, ProbeKind.class, "PROBE_KIND_");
     private static final Map<InstanceFilter, HealthFilter> FILTERS =
             ProtoEnumMapper.fromSchema(HealthFilter.class, InstanceFilter.class, "INSTANCE_FILTER_");
     private static final Map<Consistency, Level> LEVELS =
@@ -84,12 +69,11 @@ final class GrpcRequestMapper {
 
     private GrpcRequestMapper() {}
 
-    static io.serviceregistry.node.core.command.RequestId request(RequestId request) {
-        return new io.serviceregistry.node.core.command.RequestId(
-                request.getClientId(),
-                request.getSequence(),
-                request.getLowestUnanswered(),
-                request.getIssuedAtMillis());
+    /** Returns the request id, or null if the request has none. */
+    static @Nullable RequestId request(boolean present, io.serviceregistry.proto.v1.RequestId id) {
+        return present
+                ? new RequestId(id.getClientId(), id.getSequence(), id.getLowestUnanswered(), id.getIssuedAtMillis())
+                : null;
     }
 
     static InstanceKey key(String field, boolean present, io.serviceregistry.proto.v1.InstanceKey key) {
@@ -145,19 +129,9 @@ final class GrpcRequestMapper {
         }
     }
 
-    static UnvalidatedInstance instance(RegisterRequest request) {
+    static InstanceSpec.Builder instance(RegisterRequest request) {
         require("instance", request.hasInstance());
-        InstanceSpec spec = request.getInstance();
-        return new UnvalidatedInstance(
-                key("instance.key", spec.hasKey(), spec.getKey()),
-                endpoints(spec),
-                spec.getMetadataMap(),
-                spec.getTagsList(),
-                spec.getZone(),
-                Integer.toUnsignedLong(spec.getWeight()),
-                status("instance.status", spec.getStatus(), spec.getStatusValue()),
-                checks("instance.checks", spec.getChecksList()),
-                lease("instance.lease", spec.getLease()));
+        return InstanceSpecProtoMapper.fromSchema("instance", request.getInstance());
     }
 
     static Condition condition(RegisterRequest request) {
@@ -171,17 +145,20 @@ final class GrpcRequestMapper {
         };
     }
 
-    static UnvalidatedUpdate update(UpdateRequest request) {
-        return new UnvalidatedUpdate(
+    static UpdateInstance update(UpdateRequest request) {
+        return new UpdateInstance(
                 key("key", request.hasKey(), request.getKey()),
                 request.getLeaseId(),
                 request.getExpectedRevision(),
-                status("status", request.getStatus(), request.getStatusValue()),
-                request.hasMetadata() ? request.getMetadata().getEntriesMap() : null,
+                InstanceSpecProtoMapper.status("status", request.getStatus(), request.getStatusValue()),
+                request.hasMetadata() ? new TreeMap<>(request.getMetadata().getEntriesMap()) : null,
                 request.hasChecks()
-                        ? checks("checks.checks", request.getChecks().getChecksList())
+                        ? InstanceSpecProtoMapper.checks(
+                                "checks.checks", request.getChecks().getChecksList())
                         : null,
-                request.hasWeight() ? Integer.toUnsignedLong(request.getWeight()) : null);
+                request.hasWeight()
+                        ? InstanceValidator.weight("weight", request.getWeight())
+                        : UpdateInstance.KEEP_WEIGHT);
     }
 
     static ReportCheck report(ReportCheckRequest request) {
@@ -189,9 +166,13 @@ final class GrpcRequestMapper {
                 key("key", request.hasKey(), request.getKey()),
                 request.getLeaseId(),
                 request.getName(),
-                requireKnown("status", CHECK_STATUSES, request.getStatus(), request.getStatusValue()),
+                requireKnown(
+                        "status",
+                        InstanceSpecProtoMapper.CHECK_STATUSES,
+                        request.getStatus(),
+                        request.getStatusValue()),
                 request.getOutput(),
-                request.hasProbe() ? probe("probe", request.getProbe()) : null);
+                request.hasProbe() ? InstanceSpecProtoMapper.probe("probe", request.getProbe()) : null);
     }
 
     static long[] leaseIds(List<Long> leaseIds) {
@@ -268,66 +249,7 @@ final class GrpcRequestMapper {
         };
     }
 
-    private static List<Endpoint> endpoints(InstanceSpec spec) {
-        List<Endpoint> endpoints = new ArrayList<>(spec.getEndpointsCount());
-        spec.getEndpointsList().forEach(endpoint -> endpoints.add(new Endpoint(endpoint.getName(), endpoint.getUri())));
-        return endpoints;
-    }
-
-    private static List<HealthCheck> checks(String path, List<io.serviceregistry.proto.v1.Check> checks) {
-        List<HealthCheck> mapped = new ArrayList<>(checks.size());
-        for (int i = 0; i < checks.size(); i++) {
-            io.serviceregistry.proto.v1.Check check = checks.get(i);
-            String field = path + '[' + i + ']';
-            CheckStatus status = check.hasProbe() && check.getStatusValue() == 0
-                    ? CheckStatus.CRITICAL
-                    : requireKnown(field + ".status", CHECK_STATUSES, check.getStatus(), check.getStatusValue());
-            mapped.add(new HealthCheck(
-                    check.getName(),
-                    status,
-                    check.getOutput(),
-                    check.hasProbe() ? probe(field + ".probe", check.getProbe()) : null,
-                    check.getRemoveAfterMillis(),
-                    HealthCheck.NO_TIMESTAMP));
-        }
-        return mapped;
-    }
-
-    private static ProbeSpec probe(String path, io.serviceregistry.proto.v1.Probe probe) {
-        return new ProbeSpec(
-                requireKnown(path + ".kind", PROBE_KINDS, probe.getKind(), probe.getKindValue()),
-                probe.getEndpoint(),
-                probe.getPath(),
-                probe.getMethod(),
-                new TreeMap<>(probe.getHeadersMap()),
-                probe.getStatusesList(),
-                probe.getBodyContains(),
-                probe.getSkipVerify(),
-                probe.getIntervalMillis(),
-                probe.getTimeoutMillis(),
-                probe.getSuccesses(),
-                probe.getFailures());
-    }
-
-    private static LeaseOptions lease(String path, LeasePolicy lease) {
-        if (lease.hasNoTtl()) {
-            requireTrue(path + ".no_ttl", lease.getNoTtl());
-        }
-        if (lease.hasNeverRemove()) {
-            requireTrue(path + ".never_remove", lease.getNeverRemove());
-        }
-        return new LeaseOptions(
-                lease.hasTtlMillis() ? lease.getTtlMillis() : null,
-                lease.hasNoTtl(),
-                lease.hasRemoveAfterMillis() ? lease.getRemoveAfterMillis() : null,
-                lease.hasNeverRemove());
-    }
-
-    private static @Nullable DeclaredStatus status(String field, ReportedStatus status, int number) {
-        return number == 0 ? null : requireKnown(field, STATUSES, status, number);
-    }
-
-    private static <S extends Enum<S>, T> T requireKnown(String field, Map<S, T> pairs, S value, int number) {
+    static <S extends Enum<S>, T> T requireKnown(String field, Map<S, T> pairs, S value, int number) {
         T found = pairs.get(value);
         if (found == null) {
             throw new FieldValidationException(field, enumText(value, number), "one of " + pairs.keySet());
@@ -345,7 +267,7 @@ final class GrpcRequestMapper {
         }
     }
 
-    private static void requireTrue(String field, boolean value) {
+    static void requireTrue(String field, boolean value) {
         if (!value) {
             throw new FieldValidationException(field, "false", "true, or absent");
         }

@@ -2,24 +2,15 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
-import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
-import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.feed.ChangeHistory.HistoryItem;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
-import io.serviceregistry.proto.v1.Endpoint;
-import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.Override;
 import io.serviceregistry.proto.v1.PastChange;
-import io.serviceregistry.proto.v1.ProbeKind;
-import io.serviceregistry.proto.v1.ReportedStatus;
 import io.serviceregistry.proto.v1.ServiceKey;
 import io.serviceregistry.proto.v1.ZoneKey;
 import java.util.Map;
@@ -29,12 +20,6 @@ final class InstanceProtoMapper {
     private static final Map<EffectiveStatus, io.serviceregistry.proto.v1.EffectiveStatus> EFFECTIVE =
             ProtoEnumMapper.toSchema(
                     EffectiveStatus.class, io.serviceregistry.proto.v1.EffectiveStatus.class, "EFFECTIVE_STATUS_");
-    private static final Map<DeclaredStatus, ReportedStatus> REPORTED =
-            ProtoEnumMapper.toSchema(DeclaredStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
-    private static final Map<CheckStatus, io.serviceregistry.proto.v1.CheckStatus> CHECKS =
-            ProtoEnumMapper.toSchema(CheckStatus.class, io.serviceregistry.proto.v1.CheckStatus.class, "CHECK_STATUS_");
-    private static final Map<ProbeSpec.Kind, ProbeKind> PROBE_KINDS =
-            ProtoEnumMapper.toSchema(ProbeSpec.Kind.class, ProbeKind.class, "PROBE_KIND_");
     private static final Map<ChangeReason, io.serviceregistry.proto.v1.ChangeReason> REASONS = ProtoEnumMapper.toSchema(
             ChangeReason.class, io.serviceregistry.proto.v1.ChangeReason.class, "CHANGE_REASON_");
 
@@ -51,7 +36,7 @@ final class InstanceProtoMapper {
     static io.serviceregistry.proto.v1.Instance withoutLease(InstanceView view) {
         Instance instance = view.instance();
         io.serviceregistry.proto.v1.Instance.Builder mapped = io.serviceregistry.proto.v1.Instance.newBuilder()
-                .setSpec(spec(instance.spec()))
+                .setSpec(InstanceSpecProtoMapper.toSchema(instance.spec()))
                 .setLeaseId(instance.leaseId())
                 .setStatus(status(view.status()))
                 .setHeld(view.preserved())
@@ -89,22 +74,6 @@ final class InstanceProtoMapper {
         return ProtoEnumMapper.of(EFFECTIVE, status);
     }
 
-    static io.serviceregistry.proto.v1.InstanceSpec spec(InstanceSpec spec) {
-        io.serviceregistry.proto.v1.InstanceSpec.Builder mapped = io.serviceregistry.proto.v1.InstanceSpec.newBuilder()
-                .setKey(key(spec.key()))
-                .putAllMetadata(spec.metadata())
-                .addAllTags(spec.tags())
-                .setZone(spec.zone())
-                .setWeight(spec.weight())
-                .setStatus(ProtoEnumMapper.of(REPORTED, spec.status()))
-                .setLease(lease(spec));
-        spec.endpoints()
-                .forEach(endpoint -> mapped.addEndpoints(
-                        Endpoint.newBuilder().setName(endpoint.name()).setUri(endpoint.uri())));
-        spec.checks().forEach(check -> mapped.addChecks(check(check)));
-        return mapped.build();
-    }
-
     static io.serviceregistry.proto.v1.InstanceKey key(InstanceKey key) {
         return io.serviceregistry.proto.v1.InstanceKey.newBuilder()
                 .setNamespace(key.service().namespace())
@@ -129,51 +98,6 @@ final class InstanceProtoMapper {
             mapped.setStatus(status(after.status())).setHeld(after.preserved());
         }
         return mapped.build();
-    }
-
-    private static LeasePolicy lease(InstanceSpec spec) {
-        LeasePolicy.Builder lease = LeasePolicy.newBuilder();
-        if (spec.ttlMillis() == InstanceSpec.NO_TTL) {
-            lease.setNoTtl(true);
-        } else {
-            lease.setTtlMillis(spec.ttlMillis());
-        }
-        if (spec.removeAfterMillis() == InstanceSpec.NEVER_REMOVE) {
-            lease.setNeverRemove(true);
-        } else {
-            lease.setRemoveAfterMillis(spec.removeAfterMillis());
-        }
-        return lease.build();
-    }
-
-    private static io.serviceregistry.proto.v1.Check check(HealthCheck check) {
-        io.serviceregistry.proto.v1.Check.Builder mapped = io.serviceregistry.proto.v1.Check.newBuilder()
-                .setName(check.name())
-                .setStatus(ProtoEnumMapper.of(CHECKS, check.status()))
-                .setOutput(check.output())
-                .setRemoveAfterMillis(check.removeAfterMillis())
-                .setSinceMillis(check.sinceMillis());
-        if (check.probe() != null) {
-            mapped.setProbe(probe(check.probe().withoutSecrets()));
-        }
-        return mapped.build();
-    }
-
-    private static io.serviceregistry.proto.v1.Probe probe(ProbeSpec probe) {
-        return io.serviceregistry.proto.v1.Probe.newBuilder()
-                .setKind(ProtoEnumMapper.of(PROBE_KINDS, probe.kind()))
-                .setEndpoint(probe.endpoint())
-                .setPath(probe.path())
-                .setMethod(probe.method())
-                .putAllHeaders(probe.headers())
-                .addAllStatuses(probe.statuses())
-                .setBodyContains(probe.bodyContains())
-                .setSkipVerify(probe.skipVerify())
-                .setIntervalMillis(probe.intervalMillis())
-                .setTimeoutMillis(probe.timeoutMillis())
-                .setSuccesses(probe.successes())
-                .setFailures(probe.failures())
-                .build();
     }
 
     static Override override(StatusOverride override) {

@@ -40,7 +40,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 observer,
                 caller -> registrations.register(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         GrpcRequestMapper.instance(request),
                         GrpcRequestMapper.condition(request),
                         request.getPreviousLeaseId()),
@@ -75,7 +75,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 observer,
                 caller -> registrations.update(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         GrpcRequestMapper.update(request)),
                 updated -> UpdateResponse.newBuilder()
                         .setHeader(headers.of(updated.position()))
@@ -89,7 +89,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 observer,
                 caller -> registrations.reportCheck(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         GrpcRequestMapper.report(request)),
                 updated -> ReportCheckResponse.newBuilder()
                         .setHeader(headers.of(updated.position()))
@@ -103,7 +103,7 @@ public final class RegistrationGrpcService extends RegistrationServiceGrpc.Regis
                 observer,
                 caller -> registrations.deregister(
                         caller,
-                        request.hasRequestId() ? GrpcRequestMapper.request(request.getRequestId()) : null,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
                         GrpcRequestMapper.key("key", request.hasKey(), request.getKey()),
                         request.getLeaseId()),
                 position -> DeregisterResponse.newBuilder()
