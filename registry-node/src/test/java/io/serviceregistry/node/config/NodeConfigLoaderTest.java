@@ -144,4 +144,11 @@ class NodeConfigLoaderTest {
         assertThat(NodeConfigLoader.parse(MINIMAL, Map.of("REGISTRY_NODE_BIND_HOST", "[::1]")))
                 .isEqualTo(NodeConfigLoader.parse(MINIMAL, Map.of("REGISTRY_NODE_BIND_HOST", "::1")));
     }
+
+    @Test
+    void acceptsTheDocumentedMaximumOfTenDigits() {
+        NodeConfig config = NodeConfigLoader.parse(MINIMAL, Map.of("REGISTRY_RAFT_SNAPSHOT_COMMANDS", "1000000000"));
+
+        assertThat(config.raft().snapshotCommands()).isEqualTo(1_000_000_000);
+    }
 }

@@ -148,8 +148,8 @@ public final class ConfigValues {
     public int number(String key) {
         String text = text(key);
         String digits = text.replace("_", "");
-        // Accept at most nine digits, which always fit into an int.
-        if (!digits.matches("[-+]?0*[0-9]{1,9}")) {
+        
+        if (!digits.matches("[-+]?0*[0-9]{1,10}") || Math.abs(Long.parseLong(digits)) > Integer.MAX_VALUE) {
             throw new ConfigException(key, text, "a whole number");
         }
         return Integer.parseInt(digits);
