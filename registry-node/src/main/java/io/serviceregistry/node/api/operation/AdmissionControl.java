@@ -141,8 +141,8 @@ public final class AdmissionControl {
                 });
     }
 
-    /** Authorizes a command before it is proposed, so that unauthorized callers cause no writes to the Raft log. */
-    CompletableFuture<?> authorizeBeforeProposal(AccessTicket ticket) {
+    /** Authorizes a request before it is proposed or waits, so that unauthorized callers cause no log writes and occupy no read slots. */
+    CompletableFuture<?> authorizeInAdvance(AccessTicket ticket) {
         return ticket.isAllowedBy(views.current())
                 ? CompletableFuture.completedFuture(null)
                 : confirmedView(ticket, ticket.caller().timeout()).thenApply(ticket::require);

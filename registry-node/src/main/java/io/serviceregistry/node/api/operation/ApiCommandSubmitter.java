@@ -63,7 +63,7 @@ public final class ApiCommandSubmitter {
             throw new FeatureLevelRequiredException(command.requiredLevel(), level);
         }
         CompletableFuture<CommandResult> result = admission
-                .authorizeBeforeProposal(ticket)
+                .authorizeInAdvance(ticket)
                 .thenCompose(allowed -> write(
                         ticket,
                         lane,

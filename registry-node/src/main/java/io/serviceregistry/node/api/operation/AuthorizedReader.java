@@ -17,8 +17,22 @@ record AuthorizedReader(ConsistentViewProvider consistency, AdmissionControl adm
         return view(admission.admitRead(caller, ApiAction.READ, read, need), read);
     }
 
-    /** Returns the view for a request that has already been admitted. */
+    /**
+     * Returns the view for a request that has already been admitted. Authorizes it first, because waiting takes a slot and a
+     * failure reveals the revision or age of the state.
+     */
     CompletableFuture<ReadView> view(AccessTicket ticket, ReadParameters read) {
+        if (ticket.isAllowedBy(admission.view())) {
+            return awaitView(ticket, read);
+        }
+        CompletableFuture<?> authorized = read.level() == ReadParameters.Level.LOCAL
+                ? admission.authorizeLocally(ticket)
+                : admission.authorizeInAdvance(ticket);
+        return authorized.thenCompose(allowed -> awaitView(ticket, read));
+    }
+
+    /** Waits for the view and authorizes the request against it, because permissions may have changed in the meantime. */
+    private CompletableFuture<ReadView> awaitView(AccessTicket ticket, ReadParameters read) {
         CompletableFuture<ReadView> found =
                 consistency.view(read, ticket.caller().timeout());
         if (read.level() != ReadParameters.Level.LINEARIZABLE) {

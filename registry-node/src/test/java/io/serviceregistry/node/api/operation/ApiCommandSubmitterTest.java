@@ -155,8 +155,8 @@ class ApiCommandSubmitterTest {
                 log.views(),
                 budget -> confirmation,
                 (caller, action) -> {});
-        Supplier<CompletableFuture<?>> unauthorized = () -> control.authorizeBeforeProposal(
-                control.admit(CALLER, ApiAction.GRANT, RequiredPermission.MANAGE_GRANTS));
+        Supplier<CompletableFuture<?>> unauthorized = () ->
+                control.authorizeInAdvance(control.admit(CALLER, ApiAction.GRANT, RequiredPermission.MANAGE_GRANTS));
 
         assertThat(Stream.generate(unauthorized).limit(AdmissionControl.MAX_PENDING_DENIALS))
                 .noneMatch(CompletableFuture::isDone);
