@@ -190,7 +190,11 @@ public final class AdmissionControl {
         boolean enabled = auth.audit().isAlwaysOn()
                 || auth.effectiveAccess(views.current()).enforced()
                 || (ticket.action() == ApiAction.GRANT && ticket.tracksPermissions(views.current()));
-        return new AuditRecorder(enabled ? Optional.of(auth.audit()) : Optional.empty(), ticket.identity(), auditText);
+        return new AuditRecorder(
+                enabled ? Optional.of(auth.audit()) : Optional.empty(),
+                ticket.identity(),
+                () -> ticket.isAllowedBy(views.current()),
+                auditText);
     }
 
     private void requireServing(boolean acceptsUnknownAge) {

@@ -23,12 +23,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the audit log entry of one change as soon as its outcome is known. */
-record AuditRecorder(Optional<AuditLog> log, CallerIdentity caller, Supplier<String> description) {
+record AuditRecorder(
+        Optional<AuditLog> log, CallerIdentity caller, BooleanSupplier authorized, Supplier<String> description) {
     /** Logs the outcome of a change when it completes, and returns a future with the same outcome. */
     <T> CompletableFuture<T> track(CompletableFuture<T> change, Function<T, OptionalLong> revision) {
         return log.map(auditLog -> change.whenComplete((done, failure) -> {
@@ -56,12 +58,12 @@ record AuditRecorder(Optional<AuditLog> log, CallerIdentity caller, Supplier<Str
                     description.get(),
                     rejected.reason().name(),
                     OptionalLong.of(rejected.position().revision()));
+        } else if (failure instanceof IndeterminateOutcomeException) {
+            auditLog.add(caller, description.get(), "INDETERMINATE", OptionalLong.empty());
+        } else if (authorized.getAsBoolean()) {
+            auditLog.add(caller, description.get(), "FAILED", OptionalLong.empty());
         } else {
-            auditLog.add(
-                    caller,
-                    description.get(),
-                    failure instanceof IndeterminateOutcomeException ? "INDETERMINATE" : "FAILED",
-                    OptionalLong.empty());
+            auditLog.addDenial(caller, description.get(), "FAILED"); // anyone can cause these, so they must be capped
         }
     }
 

@@ -1,35 +1,37 @@
 package io.serviceregistry.node.api.operation;
 
-import org.junit.jupiter.api.io.TempDir;
-import io.serviceregistry.node.fault.StartException;
-import java.util.concurrent.ScheduledExecutorService;
-import io.serviceregistry.node.api.RecordingWrites;
-import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.api.request.ReadParameters;
-import java.nio.file.Path;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.OptionalLong;
-import java.util.Optional;
-import io.serviceregistry.node.testkit.ManualReadiness;
-import io.serviceregistry.node.testkit.ManualClock;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.concurrent.Executors;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.concurrent.CompletableFuture;
-import io.serviceregistry.node.core.view.CatalogView;
-import org.junit.jupiter.api.BeforeEach;
-import io.serviceregistry.node.api.error.AuthorizationException;
-import io.serviceregistry.node.auth.AuthServices;
-import io.serviceregistry.node.testkit.AuthFixtures;
-import io.serviceregistry.node.config.section.AuthConfig;
-import io.serviceregistry.node.config.section.AuditConfig;
-import io.serviceregistry.node.api.request.ApiCaller;
-import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.api.RecordingWrites;
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.config.section.AuditConfig;
+import io.serviceregistry.node.config.section.AuthConfig;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.testkit.ManualReadiness;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a caller without permissions neither occupies resources nor learns about the state through a read. */
 class UnauthorizedReadTest {
@@ -38,7 +40,8 @@ class UnauthorizedReadTest {
     private final RecordingWrites log = new RecordingWrites();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private CompletableFuture<CatalogView> barrier = new CompletableFuture<>();
-    private final ConsistentViewProvider views = new ConsistentViewProvider(timeout -> barrier, log.views(), OptionalLong::empty, timer);
+    private final ConsistentViewProvider views =
+            new ConsistentViewProvider(timeout -> barrier, log.views(), OptionalLong::empty, timer);
     private AuthServices auth;
     private BackupOperations backups;
 
@@ -52,7 +55,8 @@ class UnauthorizedReadTest {
                 AuthFixtures.NO_RATE_LIMITS,
                 new AuditConfig(directory.resolve("audit.log"), true, 1 << 20),
                 new ManualClock());
-        AdmissionControl admission = new AdmissionControl(new ManualReadiness(), auth, log.views(), timeout -> barrier, (caller, action) -> {});
+        AdmissionControl admission = new AdmissionControl(
+                new ManualReadiness(), auth, log.views(), timeout -> barrier, (caller, action) -> {});
         backups = new BackupOperations("1", views, admission, new ManualClock());
     }
 
@@ -71,5 +75,22 @@ class UnauthorizedReadTest {
 
         assertThat(read).isDone();
         assertThatThrownBy(read::join).hasCauseInstanceOf(AuthorizationException.class);
+    }
+
+    @Test
+    void failuresBeforeAuthorizationCountTowardsTheCapOnAuditedDenials() throws IOException {
+        barrier = CompletableFuture.failedFuture(AdmissionControl.stopping());
+        for (int i = 0; i < 100; i++) {
+            assertThat(backups.state(CALLER, ReadParameters.LINEARIZABLE)).isCompletedExceptionally();
+            assertThat(backups.state(CALLER, new ReadParameters(Level.LOCAL, 0, 1)))
+                    .isCompletedExceptionally();
+        }
+        auth.audit().flush();
+
+        assertThat(Files.readAllLines(directory.resolve("audit.log")))
+                .hasSize(21)
+                .last()
+                .asString()
+                .contains("180 more calls");
     }
 }
