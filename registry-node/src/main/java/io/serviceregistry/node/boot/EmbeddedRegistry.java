@@ -66,9 +66,9 @@ public final class EmbeddedRegistry implements AutoCloseable {
      * @throws IllegalStateException if the registry fails to start
      */
     public static EmbeddedRegistry start() {
+        EmbeddedLogLevels.applyDefaults();
         try {
-            Path directory = Files.createTempDirectory("embedded-registry-");
-            return start(directory, directory);
+            return startTemporary(Files.createTempDirectory("embedded-registry-"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -80,11 +80,23 @@ public final class EmbeddedRegistry implements AutoCloseable {
      * @throws IllegalStateException if the registry fails to start
      */
     public static EmbeddedRegistry start(Path directory) {
+        EmbeddedLogLevels.applyDefaults();
         return start(directory, null);
     }
 
+    /** Starts a registry in a directory that is deleted on close, or at once if the start fails. */
+    static EmbeddedRegistry startTemporary(Path directory) {
+        try {
+            return start(directory, directory);
+        } catch (RuntimeException | Error e) {
+            if (Files.exists(directory)) {
+                delete(directory);
+            }
+            throw e;
+        }
+    }
+
     private static EmbeddedRegistry start(Path directory, @Nullable Path temporary) {
-        EmbeddedLogLevels.applyDefaults();
         StartException last = null;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try {
