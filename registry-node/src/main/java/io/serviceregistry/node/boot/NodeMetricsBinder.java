@@ -47,8 +47,22 @@ final class NodeMetricsBinder {
         this.metrics = metrics;
     }
 
+    void bind(NodeComponents node) {
+        ViewPublisher views = node.replica.state().views();
+        bindStatus(node.self::status);
+        bindTls(node.tls, node.clock);
+        bindPorts(node.quotas);
+        bindRaft(node.raft, views);
+        bindRepairs(node.directory.repairs(), node.raft.repairs());
+        bindReplica(node.replica);
+        bindChecks(node.checks.counts());
+        bindReads(node.reads, node.replica.barrier());
+        bindAccess(node.auth, node.admission, views);
+        bindResponses(node.responses);
+    }
+
     /** Binds the metrics that come from the node's status. The status is read once per scrape, so that their values are consistent. */
-    void bindStatus(Supplier<NodeStatusReport> source) {
+    private void bindStatus(Supplier<NodeStatusReport> source) {
         StatusSnapshot status = new StatusSnapshot(source);
         metrics.beforeEachScrape(status::refresh);
         metrics.gauge(Metric.VERSION, () -> 1, "version", NodeVersion.CURRENT);
@@ -73,14 +87,14 @@ final class NodeMetricsBinder {
         status.gauge(Metric.SNAPSHOT_INDEX, NodeStatusReport::snapshotIndex);
     }
 
-    void bindRepairs(RepairRecorder ofDirectory, RepairRecorder ofRaft) {
+    private void bindRepairs(RepairRecorder ofDirectory, RepairRecorder ofRaft) {
         for (RepairRecorder.Kind kind : RepairRecorder.Kind.values()) {
             metrics.counter(
                     Metric.STORAGE_REPAIRS, () -> ofDirectory.count(kind) + ofRaft.count(kind), "kind", kind.label());
         }
     }
 
-    void bindTls(NodeTls tls, Clock clock) {
+    private void bindTls(NodeTls tls, Clock clock) {
         metrics.gauge(
                 Metric.CERTIFICATE_EXPIRES,
                 () -> tls.mode().acceptsTls()
@@ -90,7 +104,7 @@ final class NodeMetricsBinder {
         metrics.counter(Metric.TLS_PLAINTEXT, tls.handshakes()::plaintextConnections);
     }
 
-    void bindAccess(AuthServices auth, AdmissionControl admission, ViewPublisher views) {
+    private void bindAccess(AuthServices auth, AdmissionControl admission, ViewPublisher views) {
         metrics.gauge(
                 Metric.ACCESS_CLOSED,
                 () -> auth.effectiveAccess(views.current()).enforced() ? 1 : 0);
@@ -98,7 +112,7 @@ final class NodeMetricsBinder {
         metrics.counter(Metric.AUDIT_LOST, auth.audit()::lost);
     }
 
-    void bindPorts(PortQuotas quotas) {
+    private void bindPorts(PortQuotas quotas) {
         for (ConnectionQuota quota : quotas.all()) {
             metrics.gauge(Metric.PORT_CONNECTIONS, quota::served, "port", quota.name());
             metrics.gauge(Metric.PORT_CAPACITY, quota.limits()::connections, "port", quota.name());
@@ -114,7 +128,7 @@ final class NodeMetricsBinder {
         }
     }
 
-    void bindChecks(HealthCheckCounters counts) {
+    private void bindChecks(HealthCheckCounters counts) {
         for (CheckStatus status : CheckStatus.values()) {
             metrics.gauge(Metric.CHECKS, counts.checks(status)::sum, "status", tag(status));
         }
@@ -125,7 +139,7 @@ final class NodeMetricsBinder {
         }
     }
 
-    void bindRaft(RatisNode raft, ViewPublisher views) {
+    private void bindRaft(RatisNode raft, ViewPublisher views) {
         ConsensusView consensus = raft.consensus();
         metrics.gauge(Metric.RAFT_COMMIT_INDEX, consensus::commitIndex);
         metrics.gauge(Metric.RAFT_APPLIED_INDEX, consensus::appliedIndex);
@@ -141,7 +155,7 @@ final class NodeMetricsBinder {
         metrics.gauge(Metric.SNAPSHOT_DURATION, () -> raft.snapshotNanos() / NANOS);
     }
 
-    void bindReplica(Replica replica) {
+    private void bindReplica(Replica replica) {
         bindWrites(replica.writes(), replica.renewals(), replica.state().counts());
         bindWatches(replica.state().watches());
         ViewPublisher views = replica.state().views();
@@ -167,7 +181,7 @@ final class NodeMetricsBinder {
         metrics.counter(Metric.RENEWALS_SHED, renewals::rejected);
     }
 
-    void bindReads(ConsistentViewProvider reads, CoalescedReadBarrier barrier) {
+    private void bindReads(ConsistentViewProvider reads, CoalescedReadBarrier barrier) {
         for (Level level : Level.values()) {
             metrics.counter(Metric.READS, () -> reads.reads(level), "consistency", tag(level));
         }
@@ -180,7 +194,7 @@ final class NodeMetricsBinder {
         });
     }
 
-    void bindResponses(ResponseMemoryPool budget) {
+    private void bindResponses(ResponseMemoryPool budget) {
         metrics.gauge(Metric.RESPONSE_MEMORY, budget::usedBytes);
         metrics.gauge(Metric.RESPONSES_WAITING, budget::waiting);
         metrics.counter(Metric.RESPONSE_DISCONNECTS, budget::disconnects);

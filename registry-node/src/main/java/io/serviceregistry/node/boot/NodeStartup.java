@@ -23,18 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts a node: opens the data directory, waits to bootstrap or join if the directory is empty, and maps failures to exit codes. */
-final class NodeStartup {
+record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-
-    private final NodeConfig config;
-    private final FaultHandler faults;
-    private final NodeTestHooks hooks;
-
-    NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) {
-        this.config = config;
-        this.faults = faults;
-        this.hooks = hooks;
-    }
 
     /** See {@link Node#start}. */
     Node run() throws StartException {
@@ -63,7 +53,7 @@ final class NodeStartup {
                 if (membership.phase() == NodePhase.NEW) {
                     joiner.await();
                 }
-                node = new Node(config, tls, auth, faults, directory, membership, preload, hooks);
+                node = new Node(new NodeComponents(config, tls, auth, faults, directory, membership, preload, hooks));
             } finally {
                 joiner.close();
             }

@@ -1,15 +1,12 @@
 package io.serviceregistry.node.boot;
 
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /** The version of this build. */
 final class NodeVersion {
     /** The version in the jar's manifest, or "development" if the classes are not loaded from a jar. */
-    static final String CURRENT = of(NodeVersion.class.getPackage().getImplementationVersion());
+    static final String CURRENT =
+            Objects.requireNonNullElse(NodeVersion.class.getPackage().getImplementationVersion(), "development");
 
     private NodeVersion() {}
-
-    private static String of(@Nullable String manifest) {
-        return manifest == null ? "development" : manifest;
-    }
 }

@@ -16,17 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The commands that work on the data directory of a stopped node. Each prints its summary as the last line. */
-final class OfflineCommands {
+record OfflineCommands(NodeConfig config, NodeArguments arguments) {
     /** The file name for standard input or output, which is useful in a container that shares no directory with its host. */
     private static final String STREAM = "-";
-
-    private final NodeConfig config;
-    private final NodeArguments arguments;
-
-    OfflineCommands(NodeConfig config, NodeArguments arguments) {
-        this.config = config;
-        this.arguments = arguments;
-    }
 
     void exportLog() throws StartException {
         System.out.println(LogExporter.export(config, Path.of(arguments.file())));

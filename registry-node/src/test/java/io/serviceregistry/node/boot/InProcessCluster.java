@@ -348,7 +348,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Returns the routes of a node's first HTTP server. */
     List<String> routes(String id) throws ReflectiveOperationException {
-        return ((List<?>) read(node(id), "doors"))
+        return ((List<?>) read(node(id), "servers"))
                 .stream()
                         .filter(HttpServer.class::isInstance)
                         .map(HttpServer.class::cast)
@@ -359,7 +359,7 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Corrupts a node's in-memory state, as a bit flip would, by adding {@code by} to its next lease id. */
     void corruptState(String id, long by) throws ReflectiveOperationException {
-        Object applier = read(read(read(node(id), "replica"), "state"), "applier");
+        Object applier = read(read(read(read(node(id), "components"), "replica"), "state"), "applier");
         Object leases = read(read(read(applier, "state"), "leases"), "table");
         Field nextId = leases.getClass().getDeclaredField("nextId");
         nextId.setAccessible(true);

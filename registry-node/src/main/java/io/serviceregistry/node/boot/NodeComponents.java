@@ -1,0 +1,308 @@
+package io.serviceregistry.node.boot;
+
+import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.cluster.ClusterEventLog;
+import io.serviceregistry.node.api.cluster.NodeStatusProvider;
+import io.serviceregistry.node.api.cluster.StaleReadPolicy;
+import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
+import io.serviceregistry.node.api.operation.BackupOperations;
+import io.serviceregistry.node.api.operation.ConsistentViewProvider;
+import io.serviceregistry.node.api.operation.DiscoveryOperations;
+import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.LocalCatalogSource;
+import io.serviceregistry.node.api.operation.NamespaceLister;
+import io.serviceregistry.node.api.operation.RecentChangesReader;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.ServiceHistoryReader;
+import io.serviceregistry.node.api.operation.StatusOverrideLister;
+import io.serviceregistry.node.api.operation.WatchOperations;
+import io.serviceregistry.node.api.request.RequestIdGenerator;
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.boot.threads.NodeThreads;
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.cluster.PortType;
+import io.serviceregistry.node.consistency.DigestMismatch;
+import io.serviceregistry.node.consistency.Quarantine;
+import io.serviceregistry.node.datadir.DataDirectory;
+import io.serviceregistry.node.fault.FaultHandler;
+import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.health.HealthCheckCoordinator;
+import io.serviceregistry.node.membership.LocalMembership;
+import io.serviceregistry.node.membership.MembershipChanger;
+import io.serviceregistry.node.membership.MembershipClient;
+import io.serviceregistry.node.membership.RaftTopology;
+import io.serviceregistry.node.membership.RemovalDetector;
+import io.serviceregistry.node.membership.ReplacementHandler;
+import io.serviceregistry.node.membership.address.AddressBook;
+import io.serviceregistry.node.membership.address.AddressGossip;
+import io.serviceregistry.node.membership.address.GossipedTopology;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.limits.ResponseMemoryPool;
+import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.peer.AddressGrpcClient;
+import io.serviceregistry.node.peer.HealthCheckGrpcClient;
+import io.serviceregistry.node.peer.HealthCheckGrpcService;
+import io.serviceregistry.node.peer.MembershipGrpcClient;
+import io.serviceregistry.node.peer.MembershipGrpcService;
+import io.serviceregistry.node.peer.PeerGrpcClient;
+import io.serviceregistry.node.peer.PeerGrpcService;
+import io.serviceregistry.node.peer.PeerServer;
+import io.serviceregistry.node.peer.ReplacementGrpcService;
+import io.serviceregistry.node.protocol.common.ProtocolServer;
+import io.serviceregistry.node.raft.LogRepair;
+import io.serviceregistry.node.raft.RaftDependencies;
+import io.serviceregistry.node.raft.RatisNode;
+import io.serviceregistry.node.raft.storage.SnapshotPreload;
+import io.serviceregistry.node.replica.Replica;
+import io.serviceregistry.node.replica.ReplicaSettings;
+import io.serviceregistry.node.replica.ReplicaState;
+import io.serviceregistry.node.replica.ReplicaThreads;
+import io.serviceregistry.node.replication.ViewPublisher;
+import io.serviceregistry.node.storage.disk.DiskMonitor;
+import io.serviceregistry.node.time.Clock;
+import io.serviceregistry.node.time.SystemClock;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Creates the components of a node and connects them. Starts none of them, and creates no server for clients. */
+final class NodeComponents {
+    final NodeConfig config;
+    final NodeTls tls;
+    final AuthServices auth;
+    final FaultHandler faults;
+    final DataDirectory directory;
+    final NodeThreads threads;
+    final RatisNode raft;
+    final LogRepair repair;
+    final DiskMonitor diskMonitor;
+    final AddressBook addressBook;
+    final ClusterTopology roster;
+    final AddressGossip addresses;
+    final RemovalDetector removal;
+    final PeerGrpcClient peers;
+    final Replica replica;
+    final HealthCheckCoordinator checks;
+    final Quarantine quarantine;
+    final NodeStatusProvider self;
+    final ClusterEventLog eventLog;
+    final AdmissionControl admission;
+    final ResponseMemoryPool responses;
+    final ProtocolServer peerServer;
+    final Clock clock;
+    final PortQuotas quotas;
+    final ConsistentViewProvider reads;
+    private final MembershipChanger control;
+    final LocalMembership membership;
+
+    NodeComponents(
+            NodeConfig config,
+            NodeTls tls,
+            AuthServices auth,
+            FaultHandler faults,
+            DataDirectory directory,
+            LocalMembership membership,
+            SnapshotPreload preload,
+            NodeTestHooks hooks)
+            throws IOException, StartException {
+        this.config = config;
+        this.tls = tls;
+        this.auth = auth;
+        this.faults = faults;
+        this.directory = directory;
+        this.membership = membership;
+        this.threads = NodeThreads.create(config.node().id(), faults);
+        this.clock = new SystemClock();
+        this.quotas = hooks.quotas(config, clock);
+        ReplicaSettings settings = ComponentSettings.replica(config, hooks.supportedLevel());
+        ReplicaThreads replicaThreads = threads.forReplica();
+        ReplicaState state = new ReplicaState(settings, replicaThreads, this::onConsistencyResult);
+        ViewPublisher views = state.views();
+        this.quarantine = new Quarantine(
+                views,
+                divergence -> WatchOperations.onConsistencyCheck(state.watches(), divergence),
+                threads.completions());
+        this.addressBook = new AddressBook(config.node().id(), directory.addresses(threads.snapshot()));
+        addressBook.announce(config.node().id(), config.self().addresses());
+        this.raft = hooks.raft(
+                ComponentSettings.raft(config, membership.phase(), directory.raft()),
+                new RaftDependencies(
+                        state.applier(),
+                        faults,
+                        this::raftAddressOf,
+                        tls,
+                        quotas.raft(),
+                        clock,
+                        threads.timer(),
+                        threads.snapshot(),
+                        threads.raftRequests(),
+                        preload));
+        this.diskMonitor = new DiskMonitor(
+                raft.disk(), config.disk().slowAfter(), config.disk().failedAfter(), faults, clock, threads.disk());
+        quarantine.attach(raft.consensus(), raft);
+        ClusterTopology logged = new RaftTopology(config.cluster(), raft::members);
+        this.roster = new GossipedTopology(logged, addressBook);
+        this.addresses = new AddressGossip(
+                config.node().id(),
+                List.of(roster, logged, config.cluster()),
+                addressBook,
+                new AddressGrpcClient(config.cluster().id(), config.node().id(), tls, clock),
+                raft::onAddressChange);
+        MembershipClient.Factory dialler = nodes ->
+                new MembershipGrpcClient(config.cluster().id(), config.node().id(), nodes, tls, clock);
+        this.removal = new RemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
+        this.peers = PeerGrpcClient.of(roster, config.node().id(), tls, clock);
+        this.replica = new Replica(
+                settings, state, hooks.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
+        this.repair = new LogRepair(raft, replica.writes(), views, threads.snapshot(), faults);
+        this.checks = new HealthCheckCoordinator(
+                config,
+                roster,
+                replica,
+                new HealthCheckGrpcClient(roster, config.node().id(), tls, clock),
+                hooks::probeAddressRule,
+                clock,
+                threads.checks());
+        state.feed().subscribe(checks, threads.checks());
+        this.self = new NodeStatusProvider(
+                NodeVersion.CURRENT,
+                hooks.supportedLevel(),
+                raft.consensus(),
+                new StorageStatus(raft, diskMonitor),
+                replica,
+                new StaleReadPolicy(
+                        raft.storedEntries(),
+                        raft.consensus(),
+                        views,
+                        config.raft().electionTimeoutMax(),
+                        clock,
+                        threads.disk()),
+                tls::status,
+                auth,
+                clock);
+        this.eventLog = new ClusterEventLog(self::status, this::peerIds, raft::isInContact, peers, clock);
+        this.reads = new ConsistentViewProvider(
+                hooks.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
+        this.admission = new AdmissionControl(self, auth, views, replica.barrier(), hooks::onAdmission);
+        this.responses = ComponentSettings.responseBudget(threads.rpc(), clock);
+        this.control =
+                new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
+        this.peerServer = new PeerServer(
+                config.node().id(),
+                PortListener.forPeers(config, tls, quotas),
+                List.of(
+                        new PeerGrpcService(
+                                roster,
+                                raft.consensus(),
+                                replica.writes()::submitForwarded,
+                                replica.readIndexes()::readIndex,
+                                state.digests()::at,
+                                self::status),
+                        new HealthCheckGrpcService(roster, checks),
+                        new ReplacementGrpcService(
+                                roster.id(),
+                                new ReplacementHandler(
+                                        control, config.membership().autoReplace())),
+                        new MembershipGrpcService(
+                                roster.id(),
+                                membership,
+                                this::votersIfLeading,
+                                addresses::onRequest,
+                                hooks.supportedLevel())));
+    }
+
+    boolean isReady() {
+        return self.status().ready();
+    }
+
+    /** Creates the API operations. Called while Raft starts, so that loading their classes does not delay the election. */
+    ApiOperations apiOperations() {
+        ViewPublisher views = replica.state().views();
+        ApiCommandSubmitter submissions = new ApiCommandSubmitter(
+                replica.writes(),
+                views,
+                new RequestIdGenerator(config.node().id(), new SecureRandom(), views),
+                admission);
+        return new ApiOperations(
+                new RegistrationOperations(submissions, replica.renewals()::renew, admission),
+                new DiscoveryOperations(
+                        roster.id(),
+                        new LocalCatalogSource(
+                                reads,
+                                admission,
+                                replica.state().feed(),
+                                replica.state().watches())),
+                new WatchOperations(
+                        roster.id(), reads, admission, replica.state().watches()),
+                new AdminOperations(
+                        roster,
+                        raft.consensus(),
+                        self::status,
+                        peers,
+                        eventLog,
+                        control,
+                        submissions,
+                        admission,
+                        threads.timer()),
+                new StatusOverrideLister(roster.id(), reads, admission),
+                new BackupOperations(NodeVersion.CURRENT, reads, admission, clock),
+                new NamespaceLister(roster.id(), reads, admission),
+                new RecentChangesReader(
+                        roster.id(), reads, admission, replica.state().watches().history()),
+                new GrantOperations(roster.id(), auth, reads, submissions, admission),
+                new ServiceHistoryReader(roster.id(), reads, admission));
+    }
+
+    private Collection<String> votersIfLeading() {
+        return raft.consensus().isLeaderReady()
+                ? raft.consensus().committedVoters().orElse(Collections.emptySortedSet())
+                : List.of();
+    }
+
+    private Optional<String> raftAddressOf(String nodeId) {
+        return addressBook.find(nodeId).map(addresses -> addresses.text(PortType.RAFT));
+    }
+
+    private void onConsistencyResult(Optional<DigestMismatch> divergence) {
+        quarantine.onDivergenceChange(divergence);
+    }
+
+    List<String> peerIds() {
+        return roster.members().stream()
+                .map(ClusterMember::id)
+                .filter(id -> !id.equals(config.node().id()))
+                .toList();
+    }
+
+    /** Provides the storage fields of the node's status. */
+    private record StorageStatus(RatisNode raft, DiskMonitor diskMonitor) implements NodeStatusProvider.StorageStatus {
+        @Override
+        public boolean isAlive() {
+            return raft.isAlive();
+        }
+
+        @Override
+        public boolean isRepairing() {
+            return raft.isRepairing();
+        }
+
+        @Override
+        public long snapshotIndex() {
+            return raft.snapshotIndex();
+        }
+
+        @Override
+        public OptionalLong slowMillis() {
+            return diskMonitor.slowMillis();
+        }
+    }
+}
