@@ -15,18 +15,9 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /** Reports the progress of this node's disk writes, based on the Raft log and the file of term and vote. */
-final class RatisDiskStatus implements MonitoredDisk {
+record RatisDiskStatus(RatisNode node, RaftServer.Division division, RatisStateMachine stateMachine)
+        implements MonitoredDisk {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
-
-    private final RatisNode node;
-    private final RaftServer.Division division;
-    private final RatisStateMachine stateMachine;
-
-    RatisDiskStatus(RatisNode node, RaftServer.Division division, RatisStateMachine stateMachine) {
-        this.node = node;
-        this.division = division;
-        this.stateMachine = stateMachine;
-    }
 
     @Override
     public DiskProgress progress() {

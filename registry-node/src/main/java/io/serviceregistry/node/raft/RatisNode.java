@@ -35,10 +35,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,14 +44,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.ExitUtils;
@@ -91,8 +85,7 @@ public final class RatisNode implements ConsensusControl {
     private final PromptElection election;
     private final ScheduledExecutorService timer;
     private final RatisAdminRequests requests;
-    private final long electionTimeoutMillis;
-    private volatile KnownMembers members;
+    private final RatisMemberInspector inspector;
     private volatile boolean started;
 
     /**
@@ -125,7 +118,6 @@ public final class RatisNode implements ConsensusControl {
             LogEntryTransformer transformer)
             throws IOException {
         this.timer = deps.timer();
-        this.electionTimeoutMillis = settings.electionTimeoutMin().toMillis();
         this.snapshotWriter = deps.snapshotWriter();
         this.snapshots = new BackgroundSnapshots(
                 settings, deps.applier().verifier(), deps.clock(), snapshotWriter, deps.faults(), this::purgeLog);
@@ -163,12 +155,12 @@ public final class RatisNode implements ConsensusControl {
                 .build();
         this.division = server.getDivision(groupId);
         this.requests = new RatisAdminRequests(server, groupId, deps.requests());
-        this.members = KnownMembers.of(division.getRaftConf());
         this.markUpdater = new LowWaterMarkUpdater(lowWater, division, deps.faults());
         this.retained = new RatisStoredEntries(division, lowWater.mark().index());
         this.replicator = new RatisReplicator(division);
         this.consensus =
                 new RatisConsensusView(division, stateMachine, deps.applier().verifier());
+        this.inspector = new RatisMemberInspector(division, consensus, settings.electionTimeoutMin());
         this.disk = new RatisDiskStatus(this, division, stateMachine);
         this.eligibility = new ElectionEligibility(requests::pauseElections, timer);
         this.election = new PromptElection(
@@ -313,35 +305,12 @@ public final class RatisNode implements ConsensusControl {
 
     /** Returns whether a member is this node's leader or follower, and has been in contact within the election timeout. Does not block. */
     public boolean isInContact(String nodeId) {
-        if (!division.getInfo().getLifeCycleState().isRunning()) {
-            return false;
-        }
-        RoleInfoProto role = division.getInfo().getRoleInfoProto();
-        List<ServerRpcProto> contacts = role.hasFollowerInfo()
-                ? List.of(role.getFollowerInfo().getLeaderInfo())
-                : role.getLeaderInfo().getFollowerInfoList();
-        return contacts.stream()
-                .anyMatch(contact -> contact.getLastRpcElapsedTimeMs() < electionTimeoutMillis
-                        && contact.getId().getId().toStringUtf8().equals(nodeId));
+        return inspector.isInContact(nodeId);
     }
 
     /** Returns the member's status for the watchdog. Does not block, even if Ratis is stuck. */
     public RaftMemberStatus memberStatus() {
-        var info = division.getInfo();
-        RaftMemberStatus.Phase phase = switch (info.getLifeCycleState()) {
-            case NEW, STARTING -> RaftMemberStatus.Phase.WAITING;
-            case RUNNING, PAUSING, PAUSED -> RaftMemberStatus.Phase.MEMBER;
-            case EXCEPTION, CLOSING, CLOSED -> RaftMemberStatus.Phase.CLOSED;
-        };
-        boolean leads = phase == RaftMemberStatus.Phase.MEMBER && info.isLeader();
-        long replicated = transport().progress().measure(leads ? disk.followerIndexes() : Map.of());
-        return new RaftMemberStatus(
-                phase,
-                leads,
-                leads && info.isLeaderReady(),
-                consensus.leaderId().isPresent(),
-                info.getCurrentTerm(),
-                consensus.commitIndex() + consensus.appliedIndex() + replicated);
+        return inspector.status(transport().progress());
     }
 
     /** Gives up leadership without choosing a successor. Also works for a leader that is not ready. */
@@ -351,7 +320,7 @@ public final class RatisNode implements ConsensusControl {
 
     @Override
     public CompletableFuture<Void> transferLeadership(Optional<String> target, Duration timeout) {
-        return requests.transferLeadership(RaftPeerId.valueOf(target.orElseGet(this::bestFollower)), timeout);
+        return requests.transferLeadership(RaftPeerId.valueOf(target.orElseGet(inspector::bestFollower)), timeout);
     }
 
     @Override
@@ -361,34 +330,7 @@ public final class RatisNode implements ConsensusControl {
 
     @Override
     public List<ClusterMember> members() {
-        RaftConfiguration configuration = division.getRaftConf();
-        KnownMembers known = members;
-        if (known.configuration() != configuration) {
-            known = KnownMembers.of(configuration);
-            members = known;
-        }
-        return known.list();
-    }
-
-    private record KnownMembers(RaftConfiguration configuration, List<ClusterMember> list) {
-        static KnownMembers of(RaftConfiguration configuration) {
-            Map<String, ClusterMember> all = new TreeMap<>();
-            configuration
-                    .getPreviousPeers()
-                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeerMapper.member(peer)));
-            configuration
-                    .getCurrentPeers()
-                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeerMapper.member(peer)));
-            return new KnownMembers(configuration, List.copyOf(all.values()));
-        }
-    }
-
-    /** Returns the follower with the highest match index. Any other successor would first have to catch up, while writes are rejected. */
-    private String bestFollower() {
-        return disk.followerIndexes().entrySet().stream()
-                .max(Map.Entry.comparingByValue())
-                .map(Map.Entry::getKey)
-                .orElse(consensus.nodeId());
+        return inspector.members();
     }
 
     /** Makes Ratis purge the log after a snapshot. Delayed, because Ratis rejects the request until another entry has been applied. */
@@ -396,16 +338,6 @@ public final class RatisNode implements ConsensusControl {
         for (long delayMillis : PURGE_AFTER_MILLIS) {
             var unused = timer.schedule(requests::purge, delayMillis, TimeUnit.MILLISECONDS);
         }
-    }
-
-    /** Returns whether another member is the leader, and the entry that it appends at the start of its term has not arrived yet. */
-    private boolean awaitsFirstEntry() {
-        var info = division.getInfo();
-        if (!info.getLifeCycleState().isRunning() || !info.isFollower() || info.getLeaderId() == null) {
-            return false; // the log may not be open
-        }
-        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        return last == null || last.getTerm() < info.getCurrentTerm();
     }
 
     /**
@@ -417,7 +349,7 @@ public final class RatisNode implements ConsensusControl {
         snapshots.stop();
         if (started) { // otherwise the log may not be open
             markUpdater.run();
-            CacheEvictionWaiter.awaitIdle(division.getMemberId(), this::awaitsFirstEntry);
+            CacheEvictionWaiter.awaitIdle(division.getMemberId(), inspector::awaitsFirstEntry);
         }
         server.close();
         names.close(); // Ratis does not close a transport that never started

@@ -58,7 +58,7 @@ public final class LogSalvage {
      * @throws UnknownCommandException if a newer version wrote the log
      */
     public static Result of(Path storageDir, String clusterId) throws IOException {
-        Path group = storageDir.resolve(RaftPaths.groupUuid(clusterId).toString());
+        Path group = RaftPaths.groupDirectory(storageDir, clusterId);
         if (!Files.isDirectory(group)) {
             throw new DamagedLogException("it has no log of cluster " + clusterId);
         }

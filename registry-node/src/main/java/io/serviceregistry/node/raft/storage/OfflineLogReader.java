@@ -26,7 +26,7 @@ public final class OfflineLogReader {
      * @param storageDir the directory of the Raft log and snapshots
      */
     public OfflineLogReader(Path storageDir, String clusterId) {
-        Path group = storageDir.resolve(RaftPaths.groupUuid(clusterId).toString());
+        Path group = RaftPaths.groupDirectory(storageDir, clusterId);
         this.clusterId = clusterId;
         this.current = group.resolve("current");
         this.snapshots = group.resolve("sm");

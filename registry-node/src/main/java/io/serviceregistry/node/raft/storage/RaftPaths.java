@@ -17,4 +17,9 @@ public final class RaftPaths {
     public static Path lowWaterFile(Path storageDir) {
         return StorageRecovery.siblingFile(storageDir, "low-water-mark");
     }
+
+    /** Returns the directory in which Ratis stores the log and the snapshots of a cluster. */
+    static Path groupDirectory(Path storageDir, String clusterId) {
+        return storageDir.resolve(groupUuid(clusterId).toString());
+    }
 }

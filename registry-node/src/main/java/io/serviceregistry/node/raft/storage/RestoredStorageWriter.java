@@ -31,7 +31,7 @@ public final class RestoredStorageWriter {
      */
     public static String write(Path storageDir, String clusterId, StateImage image) throws IOException {
         long term = image.scalars().term();
-        Path group = storageDir.resolve(RaftPaths.groupUuid(clusterId).toString());
+        Path group = RaftPaths.groupDirectory(storageDir, clusterId);
         Path current = Files.createDirectories(group.resolve("current"));
         Path snapshots = Files.createDirectories(group.resolve("sm"));
         Path snapshot = snapshots.resolve(SnapshotDirectory.name(TermIndex.valueOf(term, image.logIndex())));

@@ -58,9 +58,8 @@ public final class SnapshotPreload {
     }
 
     private Optional<Loaded> load(Path storageDir, String clusterId) {
-        Path directory = storageDir
-                .resolve(RaftPaths.groupUuid(clusterId).toString())
-                .resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
+        Path directory =
+                RaftPaths.groupDirectory(storageDir, clusterId).resolve(RaftStorageDirectory.STATE_MACHINE_DIR_NAME);
         try {
             List<Path> files = Files.isDirectory(directory) ? SnapshotDirectory.files(directory) : List.of();
             if (files.isEmpty()) {

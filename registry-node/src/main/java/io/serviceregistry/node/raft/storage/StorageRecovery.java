@@ -90,7 +90,7 @@ public final class StorageRecovery {
     public static StorageRecovery run(Path storageDir, String clusterId, int initialVoters, SnapshotPreload preload)
             throws IOException {
         return new StorageRecovery(
-                storageDir, storageDir.resolve(RaftPaths.groupUuid(clusterId).toString()), initialVoters, preload);
+                storageDir, RaftPaths.groupDirectory(storageDir, clusterId), initialVoters, preload);
     }
 
     /** Returns the path of a file next to the Raft directory, so that the file survives the loss of that directory. */

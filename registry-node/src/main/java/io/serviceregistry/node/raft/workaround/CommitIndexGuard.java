@@ -2,11 +2,6 @@ package io.serviceregistry.node.raft.workaround;
 
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Prevents a follower from committing an entry that the request has not matched against the leader's log.
@@ -18,7 +13,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  *
  * <p>Followers apply the limit to what they receive, and leaders to what they send, so that either may run an older version. Stateless.
  */
-public final class CommitIndexGuard implements ServerInterceptor {
+public final class CommitIndexGuard extends RequestRewritingGuard {
     /** Returns the request with a commit index of at most the last index that it matches. */
     static AppendEntriesRequestProto limit(AppendEntriesRequestProto request) {
         long matched = lastMatchedIndex(request);
@@ -35,14 +30,7 @@ public final class CommitIndexGuard implements ServerInterceptor {
     }
 
     @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            @Override
-            @SuppressWarnings("unchecked") // the replacement has the same message type
-            public void onMessage(Q message) {
-                super.onMessage(message instanceof AppendEntriesRequestProto append ? (Q) limit(append) : message);
-            }
-        };
+    Object rewrite(Object message) {
+        return message instanceof AppendEntriesRequestProto append ? limit(append) : message;
     }
 }

@@ -8,11 +8,6 @@ import java.io.UncheckedIOException;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Ties the membership that arrives with a snapshot to the index of that snapshot.
@@ -27,7 +22,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  *
  * <p>Must run inside {@link AppendVoteOrderGuard}, and inside {@link StaleSnapshotChunkGuard}, which needs the original index. Thread-safe.
  */
-public final class SnapshotConfigurationGuard implements ServerInterceptor {
+public final class SnapshotConfigurationGuard extends RequestRewritingGuard {
     private final LongSupplier commitIndex;
     private final RaftConfigurationFile file;
     private final FaultHandler faults;
@@ -39,19 +34,10 @@ public final class SnapshotConfigurationGuard implements ServerInterceptor {
     }
 
     @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            @Override
-            @SuppressWarnings("unchecked") // the replacement has the same message type
-            public void onMessage(Q message) {
-                super.onMessage(
-                        message instanceof InstallSnapshotRequestProto chunk
-                                        && chunk.hasLastRaftConfigurationLogEntryProto()
-                                ? (Q) correct(chunk)
-                                : message);
-            }
-        };
+    Object rewrite(Object message) {
+        return message instanceof InstallSnapshotRequestProto chunk && chunk.hasLastRaftConfigurationLogEntryProto()
+                ? correct(chunk)
+                : message;
     }
 
     private InstallSnapshotRequestProto correct(InstallSnapshotRequestProto chunk) {

@@ -6,11 +6,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import org.apache.ratis.thirdparty.io.grpc.Metadata;
-import org.apache.ratis.thirdparty.io.grpc.ServerCall;
-import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
-import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
  * Prevents a delayed snapshot chunk from reverting a membership change.
@@ -25,7 +20,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  *
  * <p>Must run inside {@link AppendVoteOrderGuard}, which admits chunks and entries one at a time. Thread-safe.
  */
-public final class StaleSnapshotChunkGuard implements ServerInterceptor {
+public final class StaleSnapshotChunkGuard extends RequestRewritingGuard {
     private final LongSupplier currentTerm;
 
     /** The newest configuration received: the term of the leader that sent it, and its index in that leader's log. */
@@ -36,27 +31,17 @@ public final class StaleSnapshotChunkGuard implements ServerInterceptor {
     }
 
     @Override
-    public <Q, A> ServerCall.Listener<Q> interceptCall(
-            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-            @Override
-            @SuppressWarnings("unchecked") // the replacement has the same message type
-            public void onMessage(Q message) {
-                if (message instanceof AppendEntriesRequestProto append) {
-                    for (LogEntryProto entry : append.getEntriesList()) {
-                        if (entry.hasConfigurationEntry()) {
-                            advanceNewest(append.getLeaderTerm(), entry);
-                        }
-                    }
+    Object rewrite(Object message) {
+        if (message instanceof AppendEntriesRequestProto append) {
+            for (LogEntryProto entry : append.getEntriesList()) {
+                if (entry.hasConfigurationEntry()) {
+                    advanceNewest(append.getLeaderTerm(), entry);
                 }
-                super.onMessage(
-                        message instanceof InstallSnapshotRequestProto chunk && isStale(chunk)
-                                ? (Q) chunk.toBuilder()
-                                        .clearLastRaftConfigurationLogEntryProto()
-                                        .build()
-                                : message);
             }
-        };
+        }
+        return message instanceof InstallSnapshotRequestProto chunk && isStale(chunk)
+                ? chunk.toBuilder().clearLastRaftConfigurationLogEntryProto().build()
+                : message;
     }
 
     private boolean isStale(InstallSnapshotRequestProto chunk) {

@@ -1,0 +1,101 @@
+package io.serviceregistry.node.raft;
+
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.raft.workaround.ReplicationProgress;
+import io.serviceregistry.node.replication.ConsensusView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/** Reads the state of this node's Ratis member: its contacts, its progress and its configuration. Thread-safe, and changes nothing. */
+final class RatisMemberInspector {
+    private final RaftServer.Division division;
+    private final ConsensusView consensus;
+    private final long electionTimeoutMillis;
+    private volatile KnownMembers members;
+
+    RatisMemberInspector(RaftServer.Division division, ConsensusView consensus, Duration electionTimeout) {
+        this.division = division;
+        this.consensus = consensus;
+        this.electionTimeoutMillis = electionTimeout.toMillis();
+        this.members = KnownMembers.of(division.getRaftConf());
+    }
+
+    boolean isInContact(String nodeId) {
+        if (!division.getInfo().getLifeCycleState().isRunning()) {
+            return false;
+        }
+        RoleInfoProto role = division.getInfo().getRoleInfoProto();
+        List<ServerRpcProto> contacts = role.hasFollowerInfo()
+                ? List.of(role.getFollowerInfo().getLeaderInfo())
+                : role.getLeaderInfo().getFollowerInfoList();
+        return contacts.stream()
+                .anyMatch(contact -> contact.getLastRpcElapsedTimeMs() < electionTimeoutMillis
+                        && contact.getId().getId().toStringUtf8().equals(nodeId));
+    }
+
+    RaftMemberStatus status(ReplicationProgress progress) {
+        var info = division.getInfo();
+        RaftMemberStatus.Phase phase = switch (info.getLifeCycleState()) {
+            case NEW, STARTING -> RaftMemberStatus.Phase.WAITING;
+            case RUNNING, PAUSING, PAUSED -> RaftMemberStatus.Phase.MEMBER;
+            case EXCEPTION, CLOSING, CLOSED -> RaftMemberStatus.Phase.CLOSED;
+        };
+        boolean leads = phase == RaftMemberStatus.Phase.MEMBER && info.isLeader();
+        long replicated = progress.measure(leads ? RatisDiskStatus.followerIndexes(division) : Map.of());
+        return new RaftMemberStatus(
+                phase,
+                leads,
+                leads && info.isLeaderReady(),
+                consensus.leaderId().isPresent(),
+                info.getCurrentTerm(),
+                consensus.commitIndex() + consensus.appliedIndex() + replicated);
+    }
+
+    List<ClusterMember> members() {
+        RaftConfiguration configuration = division.getRaftConf();
+        KnownMembers known = members;
+        if (known.configuration() != configuration) {
+            known = KnownMembers.of(configuration);
+            members = known;
+        }
+        return known.list();
+    }
+
+    /** Returns the follower with the highest match index. Any other successor would first have to catch up, while writes are rejected. */
+    String bestFollower() {
+        return RatisDiskStatus.followerIndexes(division).entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse(consensus.nodeId());
+    }
+
+    /** Returns whether another member is the leader, and the entry that it appends at the start of its term has not arrived yet. */
+    boolean awaitsFirstEntry() {
+        var info = division.getInfo();
+        if (!info.getLifeCycleState().isRunning() || !info.isFollower() || info.getLeaderId() == null) {
+            return false; // the log may not be open
+        }
+        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+        return last == null || last.getTerm() < info.getCurrentTerm();
+    }
+
+    private record KnownMembers(RaftConfiguration configuration, List<ClusterMember> list) {
+        static KnownMembers of(RaftConfiguration configuration) {
+            Map<String, ClusterMember> all = new TreeMap<>();
+            configuration
+                    .getPreviousPeers()
+                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeerMapper.member(peer)));
+            configuration
+                    .getCurrentPeers()
+                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeerMapper.member(peer)));
+            return new KnownMembers(configuration, List.copyOf(all.values()));
+        }
+    }
+}
