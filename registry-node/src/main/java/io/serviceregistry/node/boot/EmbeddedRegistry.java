@@ -7,6 +7,7 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
@@ -14,13 +15,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -190,10 +189,8 @@ public final class EmbeddedRegistry implements AutoCloseable {
     }
 
     private static void delete(Path directory) {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
+        try {
+            DurableFiles.deleteTree(directory);
         } catch (IOException e) {
             LOG.warn("Failed to delete the temporary directory {}", directory, e);
         }

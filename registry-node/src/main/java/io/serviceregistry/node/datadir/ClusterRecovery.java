@@ -6,6 +6,7 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,11 +68,11 @@ public final class ClusterRecovery {
      */
     private void moveAside(Path root) throws IOException {
         Path moving = Files.createDirectories(root.resolve(DataDirectory.RECOVERY_STAGING));
-        DataDirectory.fsync(root);
+        DurableFiles.fsync(root);
         for (Path file : DataDirectory.managedFiles(root)) {
             Files.move(file, moving.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
         }
-        DataDirectory.fsync(moving);
+        DurableFiles.fsync(moving);
         DataDirectory.markUnfinished(root);
         List<Path> moved = DataDirectory.managedFiles(moving);
         if (moved.isEmpty()) {
@@ -83,7 +84,7 @@ public final class ClusterRecovery {
             }
             aside = Files.move(moving, root.resolve("before-recovery-" + number), StandardCopyOption.ATOMIC_MOVE);
         }
-        DataDirectory.fsync(root);
+        DurableFiles.fsync(root);
     }
 
     /** Assigns a data directory without a log to the recovered cluster that its node has discovered at the configured addresses. */

@@ -4,6 +4,7 @@ import io.serviceregistry.node.config.cluster.NodeIdentityFile;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.RedundantFile;
 import io.serviceregistry.node.storage.file.RepairRecorder;
 import java.io.Closeable;
@@ -14,7 +15,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Executor;
@@ -148,14 +148,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Writes a marker file that prevents a node from starting on the directory until {@link #finishRestore} is called. */
     static void markUnfinished(Path root) throws IOException {
         Files.write(root.resolve(RESTORE_MARKER), new byte[0]);
-        fsync(root);
-    }
-
-    /** Calls fsync on a file or a directory. */
-    static void fsync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFiles.fsync(root);
     }
 
     /** Requires an empty directory, or clears one that an interrupted restore left behind. */
@@ -176,7 +169,7 @@ public final class DataDirectory implements AutoCloseable {
             ChecksummedProperties.write(new Properties(), "A restore is under way, or was cut off.", mark);
         }
         for (Path file : managedFiles(root)) {
-            deleteTree(file);
+            DurableFiles.deleteTree(file);
         }
     }
 
@@ -194,19 +187,11 @@ public final class DataDirectory implements AutoCloseable {
         return file.endsWith("raft") || file.toString().endsWith(".properties");
     }
 
-    private static void deleteTree(Path tree) throws IOException {
-        try (Stream<Path> files = Files.walk(tree)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
     /** Marks a restore as complete, so that a node may start on the directory. The restored state must already be durable. */
     void finishRestore(String fingerprint) throws IOException {
         MembershipFile.writeRestored(root, fingerprint);
         Files.delete(root.resolve(RESTORE_MARKER));
-        fsync(root);
+        DurableFiles.fsync(root);
     }
 
     private static @Nullable FileLock tryLock(FileChannel channel, boolean shared) throws IOException {
@@ -302,7 +287,7 @@ public final class DataDirectory implements AutoCloseable {
     public void markLogCreated() throws IOException {
         if (Files.notExists(root.resolve(LOG_CREATED))) {
             Files.createFile(root.resolve(LOG_CREATED));
-            fsync(root);
+            DurableFiles.fsync(root);
         }
     }
 

@@ -11,6 +11,7 @@ import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.raft.storage.DamagedLogException;
 import io.serviceregistry.node.raft.storage.LogSalvage;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -81,12 +82,12 @@ public final class DataDirectorySalvage {
                 try (OutputStream out = OwnerOnlyFiles.newOutputStream(unfinished)) {
                     write(out);
                 }
-                DataDirectory.fsync(unfinished);
+                DurableFiles.fsync(unfinished);
                 Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
             } finally {
                 Files.deleteIfExists(unfinished);
             }
-            DataDirectory.fsync(file.toAbsolutePath().resolveSibling("."));
+            DurableFiles.fsyncParent(file);
         } catch (IOException e) {
             throw new StartException(ExitCode.START_FAILED, file + " cannot be written: " + e, e);
         }

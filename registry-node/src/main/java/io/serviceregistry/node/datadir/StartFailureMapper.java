@@ -21,27 +21,23 @@ public final class StartFailureMapper {
                             + config.self().raft() + " (expected: a free port; another process listens there)",
                     failure);
         }
+        String dataDir = "node.data-dir: " + config.node().dataDir();
         CorruptSnapshotException snapshot = find(failure, CorruptSnapshotException.class);
         if (snapshot != null) {
             return new StartException(
                     ExitCode.DATA_DIRECTORY,
-                    "node.data-dir: " + config.node().dataDir() + " holds a damaged snapshot: "
-                            + oneLine(String.valueOf(snapshot.getMessage())),
+                    dataDir + " holds a damaged snapshot: " + oneLine(String.valueOf(snapshot.getMessage())),
                     failure);
         }
         UnsupportedFeatureLevelException level = find(failure, UnsupportedFeatureLevelException.class);
         if (level != null) {
-            return new StartException(
-                    ExitCode.NEWER_LEVEL,
-                    "node.data-dir: " + config.node().dataDir() + ": " + level.getMessage(),
-                    failure);
+            return new StartException(ExitCode.NEWER_LEVEL, dataDir + ": " + level.getMessage(), failure);
         }
         DamagedLogException log = find(failure, DamagedLogException.class);
         if (log != null) {
             return new StartException(
                     ExitCode.DATA_DIRECTORY,
-                    "node.data-dir: " + config.node().dataDir() + " holds a damaged log: "
-                            + oneLine(String.valueOf(log.getMessage())) + recovery(config),
+                    dataDir + " holds a damaged log: " + oneLine(String.valueOf(log.getMessage())) + recovery(config),
                     failure);
         }
         return new StartException(

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.storage;
 
+import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -90,7 +91,7 @@ public final class LogLowWaterMark {
         both.put(record(mark)).position(COPY_BYTES).put(record(mark)).flip();
         write(unfinished, both, 0);
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-        RaftFileSync.fsyncParent(file);
+        DurableFiles.fsyncParent(file);
     }
 
     public synchronized Mark mark() {

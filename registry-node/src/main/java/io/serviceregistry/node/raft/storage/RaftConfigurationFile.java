@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft.storage;
 
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.RepairRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -157,6 +158,6 @@ public final class RaftConfigurationFile {
                 StandardOpenOption.WRITE,
                 StandardOpenOption.SYNC);
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        RaftFileSync.fsyncParent(target);
+        DurableFiles.fsyncParent(target);
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.raft.storage;
 
+import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -31,10 +32,10 @@ public final class RaftFileSync {
                 rewrite(segment);
             }
         }
-        fsyncDirectory(current);
+        DurableFiles.fsync(current);
         Path root = directory.getRoot().toPath().toAbsolutePath();
-        fsyncDirectory(root);
-        fsyncParent(root);
+        DurableFiles.fsync(root);
+        DurableFiles.fsyncParent(root);
     }
 
     private static void rewrite(Path file) throws IOException {
@@ -46,21 +47,6 @@ public final class RaftFileSync {
                     position += channel.write(block, position);
                 }
             }
-            channel.force(true);
-        }
-    }
-
-    /** Fsyncs the directory that contains a file, so that the file's name survives a power loss. */
-    static void fsyncParent(Path file) throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
-        if (directory != null) {
-            fsyncDirectory(directory);
-        }
-    }
-
-    /** Fsyncs a directory, so that its entries survive a power loss. */
-    static void fsyncDirectory(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

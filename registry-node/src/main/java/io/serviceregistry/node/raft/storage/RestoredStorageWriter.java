@@ -3,6 +3,7 @@ package io.serviceregistry.node.raft.storage;
 import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.raft.storage.LogLowWaterMark.Mark;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -39,9 +40,9 @@ public final class RestoredStorageWriter {
         TermAndVoteFile.write(current, term, "");
         LogLowWaterMark.open(RaftPaths.lowWaterFile(storageDir)).raise(new Mark(term, image.logIndex()));
         for (Path directory : new Path[] {snapshots, current, group, storageDir}) {
-            RaftFileSync.fsyncDirectory(directory);
+            DurableFiles.fsync(directory);
         }
-        RaftFileSync.fsyncParent(storageDir);
+        DurableFiles.fsyncParent(storageDir);
         return fingerprint(snapshot);
     }
 

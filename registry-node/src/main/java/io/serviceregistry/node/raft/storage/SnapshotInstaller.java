@@ -1,6 +1,7 @@
 package io.serviceregistry.node.raft.storage;
 
 import io.serviceregistry.node.codec.file.SnapshotFile;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -56,7 +57,7 @@ public final class SnapshotInstaller {
         for (Path former : matching(root, snapshots.getFileName() + ".tmp*")) {
             if (Files.notExists(snapshots)) {
                 Files.move(former, snapshots, StandardCopyOption.ATOMIC_MOVE);
-                RaftFileSync.fsyncDirectory(root);
+                DurableFiles.fsync(root);
             } else {
                 FileUtils.deleteFully(former);
             }

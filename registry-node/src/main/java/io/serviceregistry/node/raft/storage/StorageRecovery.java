@@ -2,6 +2,7 @@ package io.serviceregistry.node.raft.storage;
 
 import io.serviceregistry.node.raft.storage.LogLowWaterMark.Mark;
 import io.serviceregistry.node.storage.file.DamagedFileException;
+import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.RepairRecorder;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -89,8 +90,7 @@ public final class StorageRecovery {
      */
     public static StorageRecovery run(Path storageDir, String clusterId, int initialVoters, SnapshotPreload preload)
             throws IOException {
-        return new StorageRecovery(
-                storageDir, RaftPaths.groupDirectory(storageDir, clusterId), initialVoters, preload);
+        return new StorageRecovery(storageDir, RaftPaths.groupDirectory(storageDir, clusterId), initialVoters, preload);
     }
 
     /** Returns the path of a file next to the Raft directory, so that the file survives the loss of that directory. */
@@ -136,12 +136,12 @@ public final class StorageRecovery {
             Path backupDir = repairs.newDirectory();
             for (Path file : log.unusable()) {
                 Files.move(file, backupDir.resolve(file.getFileName()));
-                RaftFileSync.fsyncParent(file);
+                DurableFiles.fsyncParent(file);
             }
             if (toTruncate != null) {
                 truncate(toTruncate, backupDir);
             }
-            RaftFileSync.fsyncDirectory(backupDir);
+            DurableFiles.fsync(backupDir);
             removed = " The removed data is in " + backupDir + '.';
         }
         String problems = String.join("; ", log.problems());
@@ -183,7 +183,7 @@ public final class StorageRecovery {
                 Files.move(file, shorter, StandardCopyOption.ATOMIC_MOVE);
             }
         }
-        RaftFileSync.fsyncParent(file);
+        DurableFiles.fsyncParent(file);
     }
 
     public RepairRecorder repairs() {

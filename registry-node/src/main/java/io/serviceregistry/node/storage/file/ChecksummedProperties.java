@@ -48,7 +48,7 @@ public final class ChecksummedProperties {
         for (Path file : files) {
             Files.move(temporary(file), file, StandardCopyOption.ATOMIC_MOVE);
         }
-        fsyncDirectoryOf(files[0]);
+        DurableFiles.fsyncParent(files[0]);
     }
 
     static Optional<byte[]> readBytes(Path file) throws IOException {
@@ -75,12 +75,6 @@ public final class ChecksummedProperties {
             return Optional.empty();
         } catch (IOException e) {
             throw new IllegalStateException("a string cannot be read", e);
-        }
-    }
-
-    static void fsyncDirectoryOf(Path file) throws IOException {
-        try (FileChannel names = FileChannel.open(file.toAbsolutePath().resolveSibling("."), StandardOpenOption.READ)) {
-            names.force(true);
         }
     }
 

@@ -86,7 +86,7 @@ public final class RedundantFile {
     public void delete() throws IOException {
         Files.deleteIfExists(copy);
         Files.deleteIfExists(file);
-        ChecksummedProperties.fsyncDirectoryOf(file);
+        DurableFiles.fsyncParent(file);
     }
 
     private Optional<Properties> readOlderFormat() throws IOException {

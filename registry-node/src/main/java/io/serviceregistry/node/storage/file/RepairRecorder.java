@@ -1,10 +1,8 @@
 package io.serviceregistry.node.storage.file;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -62,17 +60,11 @@ public final class RepairRecorder {
         Files.createDirectories(damaged);
         List<Path> earlier = directoriesNewestFirst();
         for (Path old : earlier.stream().skip(RETAINED_DIRECTORIES - 1).toList()) {
-            try (Stream<Path> files = Files.walk(old)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
+            DurableFiles.deleteTree(old);
         }
         int next = earlier.isEmpty() ? 1 : number(earlier.get(0)) + 1;
         Path directory = Files.createDirectory(damaged.resolve(Integer.toString(next)));
-        try (FileChannel names = FileChannel.open(damaged, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        DurableFiles.fsync(damaged);
         return directory;
     }
 
