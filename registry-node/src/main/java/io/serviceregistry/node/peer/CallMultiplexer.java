@@ -90,30 +90,22 @@ final class CallMultiplexer {
         Origin origin = request.getOrigin();
         ExchangeResponse.Builder wrapped = ExchangeResponse.newBuilder();
         CompletableFuture<ExchangeResponse.Builder> result = switch (request.getRequestCase()) {
-            case FORWARD ->
-                link.call(
-                                PeerServiceGrpc.getForwardMethod(),
-                                request.getForward().toBuilder()
-                                        .setOrigin(origin)
-                                        .build(),
-                                timeout)
+            case FORWARD -> {
+                var forward = request.getForward().toBuilder().setOrigin(origin).build();
+                yield link.call(PeerServiceGrpc.getForwardMethod(), forward, timeout)
                         .thenApply(wrapped::setForward);
-            case READ_INDEX ->
-                link.call(
-                                PeerServiceGrpc.getReadIndexMethod(),
-                                request.getReadIndex().toBuilder()
-                                        .setOrigin(origin)
-                                        .build(),
-                                timeout)
+            }
+            case READ_INDEX -> {
+                var read = request.getReadIndex().toBuilder().setOrigin(origin).build();
+                yield link.call(PeerServiceGrpc.getReadIndexMethod(), read, timeout)
                         .thenApply(wrapped::setReadIndex);
-            case CURRENT_TERM ->
-                link.call(
-                                PeerServiceGrpc.getCurrentTermMethod(),
-                                request.getCurrentTerm().toBuilder()
-                                        .setOrigin(origin)
-                                        .build(),
-                                timeout)
+            }
+            case CURRENT_TERM -> {
+                var term =
+                        request.getCurrentTerm().toBuilder().setOrigin(origin).build();
+                yield link.call(PeerServiceGrpc.getCurrentTermMethod(), term, timeout)
                         .thenApply(wrapped::setCurrentTerm);
+            }
             case REQUEST_NOT_SET ->
                 CompletableFuture.failedFuture(new IllegalArgumentException("the request is empty"));
         };

@@ -27,7 +27,7 @@ public final class HealthCheckGrpcService extends CheckerServiceGrpc.CheckerServ
 
     @Override
     public void pulse(PulseRequest request, StreamObserver<PulseResponse> observer) {
-        if (!PeerGrpcService.rejectIfOtherCluster(cluster, request.getOrigin(), observer)) {
+        if (!PeerResponses.rejectIfOtherCluster(cluster.id(), request.getOrigin(), observer)) {
             respond(
                     observer,
                     checks.checkerStatus(),
@@ -41,7 +41,7 @@ public final class HealthCheckGrpcService extends CheckerServiceGrpc.CheckerServ
 
     @Override
     public void secondOpinion(SecondOpinionRequest request, StreamObserver<SecondOpinionResponse> observer) {
-        if (!PeerGrpcService.rejectIfOtherCluster(cluster, request.getOrigin(), observer)) {
+        if (!PeerResponses.rejectIfOtherCluster(cluster.id(), request.getOrigin(), observer)) {
             var named = request.getKey();
             InstanceKey key = InstanceKey.of(named.getNamespace(), named.getService(), named.getInstanceId());
             respond(
@@ -58,8 +58,7 @@ public final class HealthCheckGrpcService extends CheckerServiceGrpc.CheckerServ
         ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> work.cancel(false));
         var unused = work.whenComplete((result, failure) -> {
             if (failure == null) {
-                observer.onNext(toSchema.apply(result));
-                observer.onCompleted();
+                PeerResponses.send(observer, toSchema.apply(result));
             } else {
                 observer.onError(Status.UNAVAILABLE.asRuntimeException());
             }

@@ -9,6 +9,7 @@ import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.protocol.common.NodeStatusMapper;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
+import io.serviceregistry.proto.peer.v1.IntroduceResponse;
 import io.serviceregistry.proto.peer.v1.InviteRequest;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
 import io.serviceregistry.proto.peer.v1.Origin;
@@ -47,19 +48,12 @@ public final class MembershipGrpcClient implements MembershipClient {
 
     @Override
     public CompletableFuture<MembershipInfo> fetchInfo(String nodeId, Duration timeout) {
-        return link(nodeId)
-                .call(
-                        MembershipServiceGrpc.getIntroduceMethod(),
-                        IntroduceRequest.newBuilder().setOrigin(origin).build(),
-                        timeout)
-                .thenApply(response -> {
-                    MembershipInfo info = MembershipInfoMapper.fromSchema(response.getStanding());
-                    if (!info.nodeId().equals(nodeId)) {
-                        throw new IllegalStateException(
-                                "the peer address of " + nodeId + " is served by " + info.nodeId());
-                    }
-                    return info;
-                });
+        return fetchInfoOfAnyNode(nodeId, timeout).thenApply(info -> {
+            if (!info.nodeId().equals(nodeId)) {
+                throw new IllegalStateException("the peer address of " + nodeId + " is served by " + info.nodeId());
+            }
+            return info;
+        });
     }
 
     /**
@@ -67,31 +61,18 @@ public final class MembershipGrpcClient implements MembershipClient {
      * node of the cluster responds in time.
      */
     public CompletableFuture<MembershipInfo> fetchInfoOfAnyNode(String nodeId, Duration timeout) {
-        return link(nodeId)
-                .call(
-                        MembershipServiceGrpc.getIntroduceMethod(),
-                        IntroduceRequest.newBuilder().setOrigin(origin).build(),
-                        timeout)
+        return introduce(nodeId, timeout)
                 .thenApply(response -> MembershipInfoMapper.fromSchema(response.getStanding()));
     }
 
     @Override
     public CompletableFuture<List<String>> voters(String nodeId, Duration timeout) {
-        return link(nodeId)
-                .call(
-                        MembershipServiceGrpc.getIntroduceMethod(),
-                        IntroduceRequest.newBuilder().setOrigin(origin).build(),
-                        timeout)
-                .thenApply(response -> List.copyOf(response.getVotersList()));
+        return introduce(nodeId, timeout).thenApply(response -> List.copyOf(response.getVotersList()));
     }
 
     @Override
     public CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout) {
-        return link(nodeId)
-                .call(
-                        MembershipServiceGrpc.getIntroduceMethod(),
-                        IntroduceRequest.newBuilder().setOrigin(origin).build(),
-                        timeout)
+        return introduce(nodeId, timeout)
                 .thenApply(response -> NodeStatusMapper.levelOf(response.getSupportedFeatureLevel()));
     }
 
@@ -113,6 +94,12 @@ public final class MembershipGrpcClient implements MembershipClient {
                 .thenApply(response -> null);
     }
 
+    private CompletableFuture<IntroduceResponse> introduce(String nodeId, Duration timeout) {
+        IntroduceRequest request =
+                IntroduceRequest.newBuilder().setOrigin(origin).build();
+        return link(nodeId).call(MembershipServiceGrpc.getIntroduceMethod(), request, timeout);
+    }
+
     private PeerChannel link(String nodeId) {
         PeerChannel link = links.get(nodeId);
         if (link == null) {
@@ -130,7 +117,7 @@ public final class MembershipGrpcClient implements MembershipClient {
     public static Optional<String> findOtherClusterId(@Nullable Throwable failure) {
         return Optional.ofNullable(failure)
                 .map(Status::trailersFromThrowable)
-                .map(trailers -> trailers.get(MembershipGrpcService.CLUSTER_ID));
+                .map(trailers -> trailers.get(PeerResponses.CLUSTER_ID));
     }
 
     /** Returns true if a call failed with "connection refused" or "no route to host", as opposed to a timeout. */

@@ -1,6 +1,5 @@
 package io.serviceregistry.node.peer;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.membership.InviteRejectedException;
@@ -13,7 +12,6 @@ import io.serviceregistry.proto.peer.v1.IntroduceResponse;
 import io.serviceregistry.proto.peer.v1.InviteRequest;
 import io.serviceregistry.proto.peer.v1.InviteResponse;
 import io.serviceregistry.proto.peer.v1.MembershipServiceGrpc;
-import io.serviceregistry.proto.peer.v1.Origin;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.function.Supplier;
@@ -24,9 +22,6 @@ import java.util.function.UnaryOperator;
  * other clusters.
  */
 public final class MembershipGrpcService extends MembershipServiceGrpc.MembershipServiceImplBase {
-    /** The gRPC trailer that carries this node's cluster id when a call from another cluster is rejected. */
-    static final Metadata.Key<String> CLUSTER_ID =
-            Metadata.Key.of("registry-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
 
     private final String clusterId;
     private final LocalMembership membership;
@@ -57,20 +52,21 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
 
     @Override
     public void introduce(IntroduceRequest request, StreamObserver<IntroduceResponse> observer) {
-        if (rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
+        if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
-        observer.onNext(IntroduceResponse.newBuilder()
-                .setStanding(MembershipInfoMapper.toSchema(membership.info()))
-                .addAllVoters(voters.get())
-                .setSupportedFeatureLevel(supportedLevel)
-                .build());
-        observer.onCompleted();
+        PeerResponses.send(
+                observer,
+                IntroduceResponse.newBuilder()
+                        .setStanding(MembershipInfoMapper.toSchema(membership.info()))
+                        .addAllVoters(voters.get())
+                        .setSupportedFeatureLevel(supportedLevel)
+                        .build());
     }
 
     @Override
     public void invite(InviteRequest request, StreamObserver<InviteResponse> observer) {
-        if (rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
+        if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
         try {
@@ -85,33 +81,20 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
                     .asRuntimeException());
             return;
         }
-        observer.onNext(InviteResponse.getDefaultInstance());
-        observer.onCompleted();
+        PeerResponses.send(observer, InviteResponse.getDefaultInstance());
     }
 
     @Override
     public void exchangeAddresses(
             ExchangeAddressesRequest request, StreamObserver<ExchangeAddressesResponse> observer) {
-        if (rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
+        if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
         Collection<AddressEntry> known = addresses.apply(AddressEntryMapper.fromSchema(request.getEntriesList()));
-        observer.onNext(ExchangeAddressesResponse.newBuilder()
-                .addAllEntries(AddressEntryMapper.toSchema(known))
-                .build());
-        observer.onCompleted();
-    }
-
-    /** Rejects the call if it comes from another cluster, and returns true in that case. */
-    static boolean rejectIfOtherCluster(String clusterId, Origin origin, StreamObserver<?> observer) {
-        if (origin.getClusterId().equals(clusterId)) {
-            return false;
-        }
-        Metadata trailers = new Metadata();
-        trailers.put(CLUSTER_ID, clusterId);
-        observer.onError(Status.FAILED_PRECONDITION
-                .withDescription("cluster.id: " + origin.getClusterId() + " (expected: " + clusterId + ')')
-                .asRuntimeException(trailers));
-        return true;
+        PeerResponses.send(
+                observer,
+                ExchangeAddressesResponse.newBuilder()
+                        .addAllEntries(AddressEntryMapper.toSchema(known))
+                        .build());
     }
 }

@@ -58,7 +58,7 @@ final class MultiplexedServerStream implements StreamObserver<ExchangeRequest> {
 
     @Override
     public void onNext(ExchangeRequest request) {
-        closed = closed || PeerGrpcService.rejectIfOtherCluster(cluster, request.getOrigin(), responses);
+        closed = closed || PeerResponses.rejectIfOtherCluster(cluster.id(), request.getOrigin(), responses);
         if (!closed) {
             pending++;
             var unused = handler.apply(request).thenAcceptAsync(this::send, loop);

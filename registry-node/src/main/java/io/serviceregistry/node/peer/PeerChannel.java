@@ -45,7 +45,7 @@ final class PeerChannel {
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     /** Maximum size of a received message. Exceeds a forwarded batch of 1 MiB and its response. */
-    private static final int MAX_MESSAGE_BYTES = 8 << 20;
+    static final int MAX_MESSAGE_BYTES = 8 << 20;
 
     private final ManagedChannel channel;
     private final CallMultiplexer multiplexer;

@@ -96,18 +96,18 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
         if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
             StateDigestResponse.Builder response = StateDigestResponse.newBuilder();
             digests.at(request.getLogIndex()).ifPresent(response::setDigest);
-            observer.onNext(response.build());
-            observer.onCompleted();
+            PeerResponses.send(observer, response.build());
         }
     }
 
     @Override
     public void peerStatus(PeerStatusRequest request, StreamObserver<PeerStatusResponse> observer) {
         if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
-            observer.onNext(PeerStatusResponse.newBuilder()
-                    .setStatus(NodeStatusMapper.toSchema(ownStatus.get(), headers))
-                    .build());
-            observer.onCompleted();
+            PeerResponses.send(
+                    observer,
+                    PeerStatusResponse.newBuilder()
+                            .setStatus(NodeStatusMapper.toSchema(ownStatus.get(), headers))
+                            .build());
         }
     }
 
@@ -169,17 +169,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     }
 
     private boolean rejectIfOtherCluster(Origin origin, StreamObserver<?> observer) {
-        return rejectIfOtherCluster(cluster, origin, observer);
-    }
-
-    static boolean rejectIfOtherCluster(ClusterTopology cluster, Origin origin, StreamObserver<?> observer) {
-        if (origin.getClusterId().equals(cluster.id())) {
-            return false;
-        }
-        observer.onError(Status.FAILED_PRECONDITION
-                .withDescription("cluster.id: " + origin.getClusterId() + " (expected: " + cluster.id() + ')')
-                .asRuntimeException());
-        return true;
+        return PeerResponses.rejectIfOtherCluster(cluster.id(), origin, observer);
     }
 
     private static <R> void respond(StreamObserver<R> observer, CompletableFuture<R> respond) {
@@ -188,8 +178,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
                 observer.onError(status(failure).asRuntimeException());
 
             } else {
-                observer.onNext(response);
-                observer.onCompleted();
+                PeerResponses.send(observer, response);
             }
         });
     }

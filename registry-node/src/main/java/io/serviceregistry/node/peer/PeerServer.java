@@ -19,8 +19,6 @@ import java.util.function.UnaryOperator;
  * leadership has been transferred.
  */
 public final class PeerServer implements ProtocolServer {
-    /** Maximum size of a received message. Exceeds a forwarded batch of 1 MiB. */
-    private static final int MAX_MESSAGE_BYTES = 8 << 20;
 
     private final PortListener listener;
     private final Server server;
@@ -36,7 +34,7 @@ public final class PeerServer implements ProtocolServer {
                 .intercept(new RecipientInterceptor(nodeId))
                 .intercept(new OriginInterceptor(listener.tls()))
                 .directExecutor() // no handler blocks, and every linearizable read waits for a term request
-                .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+                .maxInboundMessageSize(PeerChannel.MAX_MESSAGE_BYTES)
                 .addServices(services.stream().map(BindableService::bindService).toList())
                 .build();
     }

@@ -19,15 +19,12 @@ public final class ReplacementGrpcService extends ReplacementServiceGrpc.Replace
 
     @Override
     public void replace(ReplaceRequest request, StreamObserver<ReplaceResponse> observer) {
-        if (MembershipGrpcService.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
+        if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
         var unused = handler.handle(new ReplacementClient.Request(
                         request.getOrigin().getNodeId(), request.getIncarnation(), request.getConfirmed()))
-                .thenAccept(response -> {
-                    observer.onNext(toSchema(response));
-                    observer.onCompleted();
-                });
+                .thenAccept(response -> PeerResponses.send(observer, toSchema(response)));
     }
 
     private static ReplaceResponse toSchema(ReplacementClient.Response response) {
