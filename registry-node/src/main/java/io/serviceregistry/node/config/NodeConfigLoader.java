@@ -140,8 +140,8 @@ public final class NodeConfigLoader {
                         values.duration("stop.leadership"),
                         values.duration("stop.close")),
                 new LoggingConfig(
-                        LoggingConfig.format("log.format", values.text("log.format")),
-                        LoggingConfig.level("log.level", values.text("log.level"))),
+                        values.choice("log.format", LoggingConfig.Format.class, "text or json"),
+                        values.choice("log.level", LoggingConfig.Level.class, "trace, debug, info, warn or error")),
                 Stream.of(scalarWarnings, values.warnings(), ConfigLinter.warnings(sources))
                         .flatMap(List::stream)
                         .map(MessageEscaper::escapeMessage)

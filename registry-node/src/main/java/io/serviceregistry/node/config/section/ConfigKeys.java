@@ -13,46 +13,25 @@ import java.util.TreeSet;
 
 /** The single list of all configuration keys and their defaults. The keys are documented in cluster-config/node.yaml. */
 public final class ConfigKeys {
-    /** Marks a key that has no default. */
-    static final String REQUIRED = "";
 
     public static final String MEMBERS = "cluster.members";
 
     /** The only key for which an empty value has a meaning: listen on the hosts of the node's advertised addresses. */
     public static final String BIND_HOST = "node.bind-host";
 
-    private static final Set<String> OPTIONAL = Set.of(
-            BIND_HOST,
-            LocalNodeConfig.ZONE,
-            BackupConfig.DIR,
-            HealthCheckConfig.ALLOW,
-            TlsConfig.CERT,
-            TlsConfig.KEY,
-            TlsConfig.CA,
-            TlsConfig.NODES_CA,
-            AuthConfig.OPERATORS,
-            TrustedProxies.KEY,
-            DnsRecursionConfig.RECURSORS,
-            JwtConfig.ISSUER,
-            JwtConfig.AUDIENCE,
-            JwtConfig.KEYS,
-            JwtConfig.KEYS_CA,
-            JwtConfig.KEYS_TOKEN_FILE,
-            EurekaConfig.PEERS,
-            ConsulConfig.BRIDGE,
-            AuditConfig.FILE);
+    private static final Set<String> REQUIRED = Set.of("cluster.id", MEMBERS, "node.id", "node.data-dir");
 
-    /** The default value of each key. An empty default means that the key is required, unless it is in {@link #OPTIONAL}. */
+    /** The default value of each key. Empty if the key is required, or unset by default. */
     public static final Map<String, String> DEFAULTS = defaults();
 
     private ConfigKeys() {}
 
     private static Map<String, String> defaults() {
         Map<String, String> keys = new LinkedHashMap<>();
-        keys.put("cluster.id", REQUIRED);
-        keys.put(MEMBERS, REQUIRED);
-        keys.put("node.id", REQUIRED);
-        keys.put("node.data-dir", REQUIRED);
+        keys.put("cluster.id", "");
+        keys.put(MEMBERS, "");
+        keys.put("node.id", "");
+        keys.put("node.data-dir", "");
         keys.put(BIND_HOST, "");
         keys.put(LocalNodeConfig.ZONE, "");
         keys.put(MembershipConfig.AUTO_REPLACE, "false");
@@ -140,7 +119,7 @@ public final class ConfigKeys {
     }
 
     public static boolean isRequired(String key) {
-        return REQUIRED.equals(DEFAULTS.get(key)) && !OPTIONAL.contains(key);
+        return REQUIRED.contains(key);
     }
 
     /** Returns the name of the environment variable that overrides a key. */

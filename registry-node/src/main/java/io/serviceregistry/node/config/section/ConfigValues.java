@@ -148,10 +148,18 @@ public final class ConfigValues {
     public int number(String key) {
         String text = text(key);
         String digits = text.replace("_", "");
-        
+
         if (!digits.matches("[-+]?0*[0-9]{1,10}") || Math.abs(Long.parseLong(digits)) > Integer.MAX_VALUE) {
             throw new ConfigException(key, text, "a whole number");
         }
         return Integer.parseInt(digits);
+    }
+
+    /** Returns the enum constant that a key names, in any case. {@code rule} lists the choices for the error message. */
+    public <E extends Enum<E>> E choice(String key, Class<E> type, String rule) {
+        return Stream.of(type.getEnumConstants())
+                .filter(choice -> choice.name().equalsIgnoreCase(text(key)))
+                .findFirst()
+                .orElseThrow(() -> new ConfigException(key, text(key), rule));
     }
 }

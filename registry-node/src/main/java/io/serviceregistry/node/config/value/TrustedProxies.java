@@ -7,19 +7,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The proxies whose {@code X-Forwarded-For} header is trusted to identify the caller. Immutable; never resolves a host name. */
-public final class TrustedProxies {
+public record TrustedProxies(List<CidrBlock> networks) {
     public static final String KEY = "auth.trusted-proxies";
     public static final String HEADER = "x-forwarded-for";
     public static final TrustedProxies NONE = new TrustedProxies(List.of());
 
     /** Some proxies, such as Azure's, append the port of the client. */
     private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.*)]|([0-9.]+))(?::[0-9]+)?");
-
-    private final List<CidrBlock> networks;
-
-    private TrustedProxies(List<CidrBlock> networks) {
-        this.networks = networks;
-    }
 
     /**
      * Parses IP addresses and CIDR blocks.
@@ -72,20 +66,5 @@ public final class TrustedProxies {
             return hop;
         }
         return parts.group(1) == null ? parts.group(2) : parts.group(1);
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof TrustedProxies proxies && networks.equals(proxies.networks);
-    }
-
-    @Override
-    public int hashCode() {
-        return networks.hashCode();
-    }
-
-    @Override
-    public String toString() {
-        return networks.toString();
     }
 }
