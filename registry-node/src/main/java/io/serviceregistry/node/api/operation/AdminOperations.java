@@ -171,9 +171,7 @@ public final class AdminOperations {
 
     /** Removes a member from the cluster. The change may still complete after the request times out. */
     public CompletableFuture<Void> removeMember(ApiCaller caller, String nodeId) {
-        if (!ClusterConfig.isValidId(nodeId)) {
-            throw new FieldValidationException("node_id", nodeId, ClusterConfig.ID_RULE);
-        }
+        checkNodeId(nodeId);
         return manage(
                 caller,
                 "remove member " + nodeId,
@@ -183,14 +181,18 @@ public final class AdminOperations {
 
     /** Replaces a member's lost disk. The replacement continues after the caller's deadline. */
     public CompletableFuture<Void> replaceMember(ApiCaller caller, String nodeId) {
-        if (!ClusterConfig.isValidId(nodeId)) {
-            throw new FieldValidationException("node_id", nodeId, ClusterConfig.ID_RULE);
-        }
+        checkNodeId(nodeId);
         return manage(
                 caller,
                 "replace member " + nodeId,
                 "the node was not replaced in time; repeat the request to resume",
                 () -> control.replace(nodeId));
+    }
+
+    private static void checkNodeId(String nodeId) {
+        if (!ClusterConfig.isValidId(nodeId)) {
+            throw new FieldValidationException("node_id", nodeId, ClusterConfig.ID_RULE);
+        }
     }
 
     private CompletableFuture<Void> manage(
@@ -257,9 +259,8 @@ public final class AdminOperations {
     }
 
     private CompletableFuture<CommandPosition> submit(ApiCaller caller, @Nullable RequestId request, Command command) {
-        RequestId checked = request == null ? null : InstanceValidator.request("request_id", request);
         return submissions
-                .submit(caller, ApiAction.OVERRULE, WritePriority.LEAVE, checked, command)
+                .submit(caller, ApiAction.OVERRULE, WritePriority.LEAVE, request, command)
                 .thenApply(CommandResult::position);
     }
 

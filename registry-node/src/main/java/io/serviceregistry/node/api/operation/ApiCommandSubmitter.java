@@ -7,6 +7,7 @@ import io.serviceregistry.node.api.request.AccessTicket;
 import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
@@ -50,12 +51,15 @@ public final class ApiCommandSubmitter {
     /**
      * Submits a command.
      *
-     * @param request the caller's validated request id, or null to generate one
+     * @param request the caller's request id, or null to generate one
      * @return a future that fails with {@link CommandRejectedException} if the state machine rejects the command
      * @throws FeatureLevelRequiredException if a member may not support the command
      */
     CompletableFuture<CommandResult> submit(
             ApiCaller caller, ApiAction action, WritePriority lane, @Nullable RequestId request, Command command) {
+        if (request != null) {
+            InstanceValidator.request("request_id", request);
+        }
         AccessTicket ticket = admission.admit(caller, action, Objects.requireNonNull(command.requiredPermission()));
         int level = views.current().image().featureLevel();
         if (command.requiredLevel() > level) {

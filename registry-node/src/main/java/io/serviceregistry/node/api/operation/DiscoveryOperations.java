@@ -5,8 +5,8 @@ import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.validation.SelectorParser;
 import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
@@ -36,10 +36,6 @@ import java.util.stream.Stream;
  * immediately, or returns a future that completes as described in {@link ConsistentViewProvider}.
  */
 public final class DiscoveryOperations {
-    /** Maximum number of services per page. */
-    public static final int MAX_PAGE_SIZE = 1_000;
-
-    static final int DEFAULT_PAGE_SIZE = 100;
 
     /** Selects instances by their health. */
     public enum HealthFilter {
@@ -187,11 +183,11 @@ public final class DiscoveryOperations {
     public CompletableFuture<ServicesResult> services(
             ApiCaller caller, String namespace, long pageSize, String pageToken, ReadParameters read) {
         String checkedNamespace = InstanceValidator.namespace("namespace", namespace);
-        int size = (int) FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
+        int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofServices(clusterId, checkedNamespace);
         String after = pageToken.isEmpty() ? "" : tokens.decode(pageToken);
         return view(caller, AccessScope.anyServiceIn(checkedNamespace), read)
-                .thenApply(from -> page(from, checkedNamespace, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
+                .thenApply(from -> page(from, checkedNamespace, size, after, tokens));
     }
 
     /** Finds the lease id of an instance in order to renew it. Needs the register permission, not the discover permission. */

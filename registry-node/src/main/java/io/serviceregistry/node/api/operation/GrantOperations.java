@@ -7,7 +7,6 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.GrantValidator;
-import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.auth.MissingPermissionTracker;
@@ -113,9 +112,8 @@ public final class GrantOperations {
 
     /** Submits a command to the write queue that registrations cannot delay, because a revocation may be needed to stop a flood of them. */
     private CompletableFuture<CommandPosition> submit(ApiCaller caller, @Nullable RequestId request, Command command) {
-        RequestId checked = request == null ? null : InstanceValidator.request("request_id", request);
         return submissions
-                .submit(caller, ApiAction.GRANT, WritePriority.LEAVE, checked, command)
+                .submit(caller, ApiAction.GRANT, WritePriority.LEAVE, request, command)
                 .thenApply(CommandResult::position);
     }
 }

@@ -2,7 +2,7 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -18,10 +18,6 @@ import org.pcollections.TreePMap;
 
 /** Lists the namespaces that have instances, with pagination. Thread-safe and non-blocking. */
 public final class NamespaceLister {
-    /** Maximum number of namespaces per page. */
-    public static final int MAX_PAGE_SIZE = 1_000;
-
-    static final int DEFAULT_PAGE_SIZE = 100;
 
     /**
      * The service and instance counts of a namespace.
@@ -50,11 +46,11 @@ public final class NamespaceLister {
      * @param pageToken the token from the previous response; empty for the first page
      */
     public CompletableFuture<Page> page(ApiCaller caller, long pageSize, String pageToken, ReadParameters read) {
-        int size = (int) FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
+        int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofNamespaces(clusterId);
         String after = pageToken.isEmpty() ? null : tokens.decode(pageToken);
         return reads.view(caller, RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE), read)
-                .thenApply(from -> page(from, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
+                .thenApply(from -> page(from, size, after, tokens));
     }
 
     private static Page page(ReadView from, int size, @Nullable String after, PageTokenCodec tokens) {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
@@ -17,10 +18,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Lists the recent catalog changes that this node retains in memory for watches, with pagination. Thread-safe and non-blocking. */
 public final class RecentChangesReader {
-    /** Maximum number of changes per page. */
-    public static final int MAX_PAGE_SIZE = 1_000;
-
-    static final int DEFAULT_PAGE_SIZE = 100;
 
     /**
      * A page of catalog changes, newest first.
@@ -57,7 +54,7 @@ public final class RecentChangesReader {
         }
         FieldValidator.number("since_millis", query.sinceMillis(), 0, Long.MAX_VALUE);
         FieldValidator.number("until_millis", query.untilMillis(), 0, Long.MAX_VALUE);
-        int size = (int) FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
+        int size = PageSize.of(pageSize);
         PageTokenCodec tokens =
                 PageTokenCodec.ofChanges(clusterId, reads.admission().foundingId(), query);
         Cursor cursor = pageToken.isEmpty() ? Cursor.NEWEST : Cursor.read(tokens, pageToken);
@@ -74,7 +71,7 @@ public final class RecentChangesReader {
                                 past -> matches(past, namespace, query)
                                         && from.permissions()
                                                 .canDiscover(past.change().key().service()),
-                                size == 0 ? DEFAULT_PAGE_SIZE : size)));
+                                size)));
     }
 
     private static Page page(ReadView from, PageTokenCodec tokens, ChangeHistory.Page found) {

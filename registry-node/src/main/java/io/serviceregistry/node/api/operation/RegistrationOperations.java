@@ -74,7 +74,6 @@ public final class RegistrationOperations {
             InstanceSpec.Builder draft,
             Condition condition,
             long previousLeaseId) {
-        RequestId checked = checked(request);
         InstanceSpec spec = InstanceValidator.spec("instance", draft);
         if (condition == Condition.PREVIOUS_LEASE) {
             FieldValidator.number("previous_lease_id", previousLeaseId, 1, Long.MAX_VALUE);
@@ -84,7 +83,7 @@ public final class RegistrationOperations {
                         caller,
                         ApiAction.REGISTER,
                         WritePriority.REGISTRATION,
-                        checked,
+                        request,
                         new RegisterInstance(spec, condition, previousLeaseId))
                 .thenApply(result -> new Registered(result.position(), leaseId(result), spec.ttlMillis()));
     }
@@ -111,22 +110,20 @@ public final class RegistrationOperations {
 
     /** Updates a registered instance. */
     public CompletableFuture<Updated> update(ApiCaller caller, @Nullable RequestId request, UpdateInstance update) {
-        RequestId checked = checked(request);
         UpdateInstance command = InstanceValidator.update(update);
         return submissions
-                .submit(caller, ApiAction.REGISTER, lane(command.status()), checked, command)
+                .submit(caller, ApiAction.REGISTER, lane(command.status()), request, command)
                 .thenApply(RegistrationOperations::updated);
     }
 
     /** Updates the result of one health check of an instance. */
     public CompletableFuture<Updated> reportCheck(ApiCaller caller, @Nullable RequestId request, ReportCheck report) {
-        RequestId checked = checked(request);
         return submissions
                 .submit(
                         caller,
                         ApiAction.REGISTER,
                         WritePriority.REGISTRATION,
-                        checked,
+                        request,
                         InstanceValidator.report(report))
                 .thenApply(RegistrationOperations::updated);
     }
@@ -134,11 +131,10 @@ public final class RegistrationOperations {
     /** Removes an instance. Unless {@code leaseId} is 0, the instance must have that lease. */
     public CompletableFuture<CommandPosition> deregister(
             ApiCaller caller, @Nullable RequestId request, InstanceKey key, long leaseId) {
-        RequestId checked = checked(request);
         DeregisterInstance command = new DeregisterInstance(
                 InstanceValidator.key("key", key), InstanceValidator.leaseId("lease_id", leaseId));
         return submissions
-                .submit(caller, ApiAction.REGISTER, WritePriority.LEAVE, checked, command)
+                .submit(caller, ApiAction.REGISTER, WritePriority.LEAVE, request, command)
                 .thenApply(CommandResult::position);
     }
 
@@ -170,10 +166,6 @@ public final class RegistrationOperations {
                         || status == DeclaredStatus.DOWN
                 ? WritePriority.LEAVE
                 : WritePriority.REGISTRATION;
-    }
-
-    private static @Nullable RequestId checked(@Nullable RequestId request) {
-        return request == null ? null : InstanceValidator.request("request_id", request);
     }
 
     private static long[] sortedDistinct(long[] leaseIds) {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.catalog.HistoryRecord;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -17,8 +18,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Lists the replicated history of changes to a service's instances and their authors, with pagination. Thread-safe and non-blocking. */
 public final class ServiceHistoryReader {
-    static final int MAX_PAGE_SIZE = 1_000;
-    static final int DEFAULT_PAGE_SIZE = 100;
 
     /** A page of history entries, newest first. {@code nextPageToken} is empty on the last page. */
     public record Page(ReadView from, List<HistoryRecord> entries, String nextPageToken) {}
@@ -48,9 +47,7 @@ public final class ServiceHistoryReader {
         if (!instanceId.isEmpty()) {
             FieldValidator.visible("instance_id", instanceId, InstanceValidator.MAX_NAME_BYTES);
         }
-        int size = FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE) == 0
-                ? DEFAULT_PAGE_SIZE
-                : (int) pageSize;
+        int size = PageSize.of(pageSize);
         PageTokenCodec tokens =
                 PageTokenCodec.ofHistory(clusterId, reads.admission().foundingId(), key, instanceId);
         long before = pageToken.isEmpty() ? Long.MAX_VALUE : tokens.number(tokens.decode(pageToken));

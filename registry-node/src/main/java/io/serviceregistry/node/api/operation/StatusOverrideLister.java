@@ -7,6 +7,7 @@ import io.serviceregistry.node.api.request.ReadParameters;
 import io.serviceregistry.node.api.request.ReadParameters.Level;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.auth.RateLimitExceededException;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -27,10 +28,6 @@ import org.pcollections.TreePMap;
 
 /** Lists the status overrides of instances, services and zones, with pagination. Thread-safe and non-blocking. */
 public final class StatusOverrideLister {
-    /** Maximum number of status overrides per page. */
-    public static final int MAX_PAGE_SIZE = 1_000;
-
-    static final int DEFAULT_PAGE_SIZE = 100;
 
     /** Maximum time by which counting the affected instances may delay the response to setting a status override. */
     private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
@@ -59,13 +56,12 @@ public final class StatusOverrideLister {
     public CompletableFuture<Page> page(
             ApiCaller caller, String namespace, long pageSize, String pageToken, ReadParameters read) {
         String only = FieldValidator.optionalName("namespace", namespace, InstanceValidator.MAX_NAME_BYTES);
-        int size = (int) FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE);
+        int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofOverrides(clusterId, only);
         OverrideScope after = pageToken.isEmpty() ? null : scope(tokens.decode(pageToken));
         RequiredPermission need = RequiredPermission.of(
                 AccessVerb.OPERATE, only.isEmpty() ? AccessScope.ANY_SERVICE : AccessScope.anyServiceIn(only));
-        return reads.view(caller, need, read)
-                .thenApply(from -> page(from, only, size == 0 ? DEFAULT_PAGE_SIZE : size, after, tokens));
+        return reads.view(caller, need, read).thenApply(from -> page(from, only, size, after, tokens));
     }
 
     /**

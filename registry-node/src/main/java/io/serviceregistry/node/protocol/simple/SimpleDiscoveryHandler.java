@@ -18,6 +18,7 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations.ServicesResult;
 import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.http.HttpCallerResolver;
@@ -119,15 +120,12 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
     /** Reads all pages of the service list, and returns the first and so oldest. Each is a separate read, so revisions may differ. */
     private CompletableFuture<ServicesResult> readPages(
             ApiCaller caller, ReadParameters read, String token, Consumer<ServicesResult> onPage) {
-        return discovery
-                .services(caller, "", DiscoveryOperations.MAX_PAGE_SIZE, token, read)
-                .thenCompose(page -> {
-                    onPage.accept(page);
-                    return page.nextPageToken().isEmpty()
-                            ? CompletableFuture.completedFuture(page)
-                            : readPages(caller, read, page.nextPageToken(), onPage)
-                                    .thenApply(next -> page);
-                });
+        return discovery.services(caller, "", PageSize.MAX, token, read).thenCompose(page -> {
+            onPage.accept(page);
+            return page.nextPageToken().isEmpty()
+                    ? CompletableFuture.completedFuture(page)
+                    : readPages(caller, read, page.nextPageToken(), onPage).thenApply(next -> page);
+        });
     }
 
     private static void addCounts(ObjectNode services, ServicesResult page) {
