@@ -1,5 +1,6 @@
 package io.serviceregistry.client.grpc;
 
+import io.serviceregistry.internal.LastKnownHostResolver.HostLookup;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
@@ -30,7 +31,7 @@ final class AsyncHostCache implements AutoCloseable {
 
     private static final Pattern IPV4 = Pattern.compile("[0-9]{1,3}(?:\\.[0-9]{1,3}){3}");
 
-    private final DnsLookup lookUp;
+    private final HostLookup lookUp;
     private final Executor executor;
     private final Executor retryExecutor;
     private final Runnable onChange;
@@ -38,11 +39,6 @@ final class AsyncHostCache implements AutoCloseable {
     private final Queue<String> toLookUp = new ArrayDeque<>();
     private int workers;
     private boolean closed;
-
-    /** A blocking DNS lookup, such as {@link InetAddress#getAllByName}. */
-    interface DnsLookup {
-        InetAddress[] addresses(String host) throws UnknownHostException;
-    }
 
     /**
      * The cached addresses of a set of hosts.
@@ -65,7 +61,7 @@ final class AsyncHostCache implements AutoCloseable {
      * @param retryExecutor runs retries after a delay, possibly on a thread that must not block
      * @param onChange called when the cached addresses have changed or a first lookup has finished
      */
-    AsyncHostCache(DnsLookup lookUp, Executor executor, Executor retryExecutor, Runnable onChange) {
+    AsyncHostCache(HostLookup lookUp, Executor executor, Executor retryExecutor, Runnable onChange) {
         this.lookUp = lookUp;
         this.executor = executor;
         this.retryExecutor = retryExecutor;

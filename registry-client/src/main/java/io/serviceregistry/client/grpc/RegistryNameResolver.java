@@ -15,6 +15,7 @@ import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.balance.Selection;
+import io.serviceregistry.internal.LastKnownHostResolver.HostLookup;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -56,11 +57,7 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
     private volatile @Nullable Listener2 listener;
 
     RegistryNameResolver(
-            RegistryClient client,
-            RegistryTarget target,
-            ResolverOptions options,
-            Args args,
-            AsyncHostCache.DnsLookup lookUp) {
+            RegistryClient client, RegistryTarget target, ResolverOptions options, Args args, HostLookup lookUp) {
         this.client = client;
         this.target = target;
         this.options = options;

@@ -59,6 +59,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -255,18 +256,10 @@ public final class ClientRuntime implements AutoCloseable {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        CompletableFuture<?>[] ends = registrations.stream()
-                .map(registration -> registration.close(config.closeTimeout()))
-                .toArray(CompletableFuture<?>[]::new);
-        await(CompletableFuture.allOf(ends), config.closeTimeout().plusSeconds(1));
-        await(
-                CompletableFuture.allOf(
-                        views.stream().map(LiveServiceView::close).toArray(CompletableFuture<?>[]::new)),
-                Duration.ofSeconds(1));
-        await(
-                CompletableFuture.allOf(
-                        watches.stream().map(ReconnectingWatch::close).toArray(CompletableFuture<?>[]::new)),
-                Duration.ofSeconds(1));
+        Duration timeout = config.closeTimeout();
+        awaitAll(registrations.stream().map(registration -> registration.close(timeout)), timeout.plusSeconds(1));
+        awaitAll(views.stream().map(LiveServiceView::close), Duration.ofSeconds(1));
+        awaitAll(watches.stream().map(ReconnectingWatch::close), Duration.ofSeconds(1));
         exitHook.uninstall();
         caller.close();
         tlsReloader.close();
@@ -275,6 +268,10 @@ public final class ClientRuntime implements AutoCloseable {
         channels.close();
         listeners.shutdown();
         callbacks.shutdown();
+    }
+
+    private static void awaitAll(Stream<CompletableFuture<Void>> futures, Duration timeout) {
+        await(CompletableFuture.allOf(futures.toArray(CompletableFuture<?>[]::new)), timeout);
     }
 
     /** Waits for the future up to the timeout. Returns true if it completed, normally or exceptionally. */

@@ -27,6 +27,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.balance.PanicRule;
 import io.serviceregistry.client.balance.Stage;
 import io.serviceregistry.client.testkit.NameEchoServer;
+import io.serviceregistry.internal.LastKnownHostResolver.HostLookup;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -452,7 +453,7 @@ class RegistryNameResolverIntegrationTest {
             this(target, options, InetAddress::getAllByName);
         }
 
-        RecordingResolver(String target, ResolverOptions options, AsyncHostCache.DnsLookup lookUp) {
+        RecordingResolver(String target, ResolverOptions options, HostLookup lookUp) {
             NameResolver.Args args = NameResolver.Args.newBuilder()
                     .setDefaultPort(0)
                     .setProxyDetector(address -> null)

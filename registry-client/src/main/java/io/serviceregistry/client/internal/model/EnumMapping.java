@@ -15,7 +15,10 @@ final class EnumMapping<W extends Enum<W>, P extends Enum<P>> {
     private final Map<P, W> toWire;
     private final P fallback;
 
-    EnumMapping(Class<W> wire, Class<P> publicType, String prefix, P fallback) {
+    EnumMapping(Class<W> wire, P fallback) {
+        // The first constant of every enum in the schema is PREFIX_UNSPECIFIED.
+        String prefix = wire.getEnumConstants()[0].name().replace("UNSPECIFIED", "");
+        Class<P> publicType = fallback.getDeclaringClass();
         this.toPublic = new EnumMap<>(wire);
         this.toWire = new EnumMap<>(publicType);
         this.fallback = fallback;

@@ -20,71 +20,38 @@ import io.serviceregistry.proto.v1.ProbeKind;
 final class EnumMappings {
 
     static final EnumMapping<io.serviceregistry.proto.v1.ReportedStatus, ReportedStatus> REPORTED_STATUS =
-            new EnumMapping<>(
-                    io.serviceregistry.proto.v1.ReportedStatus.class,
-                    ReportedStatus.class,
-                    "REPORTED_STATUS_",
-                    ReportedStatus.UNRECOGNIZED);
+            new EnumMapping<>(io.serviceregistry.proto.v1.ReportedStatus.class, ReportedStatus.UNRECOGNIZED);
     static final EnumMapping<io.serviceregistry.proto.v1.EffectiveStatus, EffectiveStatus> EFFECTIVE_STATUS =
-            new EnumMapping<>(
-                    io.serviceregistry.proto.v1.EffectiveStatus.class,
-                    EffectiveStatus.class,
-                    "EFFECTIVE_STATUS_",
-                    EffectiveStatus.UNRECOGNIZED);
-    static final EnumMapping<io.serviceregistry.proto.v1.CheckStatus, CheckStatus> CHECK_STATUS = new EnumMapping<>(
-            io.serviceregistry.proto.v1.CheckStatus.class,
-            CheckStatus.class,
-            "CHECK_STATUS_",
-            CheckStatus.UNRECOGNIZED);
-    static final EnumMapping<io.serviceregistry.proto.v1.ChangeReason, ChangeReason> CHANGE_REASON = new EnumMapping<>(
-            io.serviceregistry.proto.v1.ChangeReason.class,
-            ChangeReason.class,
-            "CHANGE_REASON_",
-            ChangeReason.UNRECOGNIZED);
-    static final EnumMapping<io.serviceregistry.proto.v1.NodeRole, NodeRole> NODE_ROLE = new EnumMapping<>(
-            io.serviceregistry.proto.v1.NodeRole.class, NodeRole.class, "NODE_ROLE_", NodeRole.UNRECOGNIZED);
+            new EnumMapping<>(io.serviceregistry.proto.v1.EffectiveStatus.class, EffectiveStatus.UNRECOGNIZED);
+    static final EnumMapping<io.serviceregistry.proto.v1.CheckStatus, CheckStatus> CHECK_STATUS =
+            new EnumMapping<>(io.serviceregistry.proto.v1.CheckStatus.class, CheckStatus.UNRECOGNIZED);
+    static final EnumMapping<io.serviceregistry.proto.v1.ChangeReason, ChangeReason> CHANGE_REASON =
+            new EnumMapping<>(io.serviceregistry.proto.v1.ChangeReason.class, ChangeReason.UNRECOGNIZED);
+    static final EnumMapping<io.serviceregistry.proto.v1.NodeRole, NodeRole> NODE_ROLE =
+            new EnumMapping<>(io.serviceregistry.proto.v1.NodeRole.class, NodeRole.UNRECOGNIZED);
     static final EnumMapping<io.serviceregistry.proto.v1.RenewalStatus, RenewalStatus> RENEWAL_STATUS =
-            new EnumMapping<>(
-                    io.serviceregistry.proto.v1.RenewalStatus.class,
-                    RenewalStatus.class,
-                    "RENEWAL_STATUS_",
-                    RenewalStatus.UNRECOGNIZED);
-    static final EnumMapping<io.serviceregistry.proto.v1.EmptyReason, EmptyReason> EMPTY_REASON = new EnumMapping<>(
-            io.serviceregistry.proto.v1.EmptyReason.class,
-            EmptyReason.class,
-            "EMPTY_REASON_",
-            EmptyReason.UNRECOGNIZED);
+            new EnumMapping<>(io.serviceregistry.proto.v1.RenewalStatus.class, RenewalStatus.UNRECOGNIZED);
+    static final EnumMapping<io.serviceregistry.proto.v1.EmptyReason, EmptyReason> EMPTY_REASON =
+            new EnumMapping<>(io.serviceregistry.proto.v1.EmptyReason.class, EmptyReason.UNRECOGNIZED);
     static final EnumMapping<io.serviceregistry.proto.v1.InstanceFilter, InstanceFilter> INSTANCE_FILTER =
-            new EnumMapping<>(
-                    io.serviceregistry.proto.v1.InstanceFilter.class,
-                    InstanceFilter.class,
-                    "INSTANCE_FILTER_",
-                    InstanceFilter.HEALTHY);
+            new EnumMapping<>(io.serviceregistry.proto.v1.InstanceFilter.class, InstanceFilter.HEALTHY);
     static final EnumMapping<io.serviceregistry.proto.v1.Consistency, ReadOptions.Consistency> CONSISTENCY =
-            new EnumMapping<>(
-                    io.serviceregistry.proto.v1.Consistency.class,
-                    ReadOptions.Consistency.class,
-                    "CONSISTENCY_",
-                    ReadOptions.Consistency.LINEARIZABLE);
+            new EnumMapping<>(io.serviceregistry.proto.v1.Consistency.class, ReadOptions.Consistency.LINEARIZABLE);
 
     static final EnumMapping<io.serviceregistry.proto.v1.WatchEventKind, InstanceEvent.Kind> EVENT_KIND =
-            new EnumMapping<>(
-                    io.serviceregistry.proto.v1.WatchEventKind.class,
-                    InstanceEvent.Kind.class,
-                    "WATCH_EVENT_KIND_",
-                    InstanceEvent.Kind.UNRECOGNIZED);
+            new EnumMapping<>(io.serviceregistry.proto.v1.WatchEventKind.class, InstanceEvent.Kind.UNRECOGNIZED);
 
-    static final EnumMapping<io.serviceregistry.proto.v1.TlsMode, TlsMode> TLS_MODE = new EnumMapping<>(
-            io.serviceregistry.proto.v1.TlsMode.class, TlsMode.class, "TLS_MODE_", TlsMode.UNRECOGNIZED);
+    static final EnumMapping<io.serviceregistry.proto.v1.TlsMode, TlsMode> TLS_MODE =
+            new EnumMapping<>(io.serviceregistry.proto.v1.TlsMode.class, TlsMode.UNRECOGNIZED);
 
     static final EnumMapping<io.serviceregistry.proto.v1.Verb, Verb> VERB =
-            new EnumMapping<>(io.serviceregistry.proto.v1.Verb.class, Verb.class, "VERB_", Verb.UNRECOGNIZED);
+            new EnumMapping<>(io.serviceregistry.proto.v1.Verb.class, Verb.UNRECOGNIZED);
 
-    static final EnumMapping<io.serviceregistry.proto.v1.AccessMode, AccessMode> ACCESS_MODE = new EnumMapping<>(
-            io.serviceregistry.proto.v1.AccessMode.class, AccessMode.class, "ACCESS_MODE_", AccessMode.UNRECOGNIZED);
+    static final EnumMapping<io.serviceregistry.proto.v1.AccessMode, AccessMode> ACCESS_MODE =
+            new EnumMapping<>(io.serviceregistry.proto.v1.AccessMode.class, AccessMode.UNRECOGNIZED);
 
     static final EnumMapping<ProbeKind, Probe.Kind> PROBE_KIND =
-            new EnumMapping<>(ProbeKind.class, Probe.Kind.class, "PROBE_KIND_", Probe.Kind.UNRECOGNIZED);
+            new EnumMapping<>(ProbeKind.class, Probe.Kind.UNRECOGNIZED);
 
     private EnumMappings() {}
 }
