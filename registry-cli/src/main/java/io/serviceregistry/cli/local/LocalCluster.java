@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -93,25 +93,13 @@ public final class LocalCluster {
                         + " has data; restore to another --dir, or delete it with 'cluster down --delete-data'");
             }
             folder.create(wanted);
-            LocalCertificates.ensure(folder.certs(), wanted, clock.now());
-            OfflineNodeCommand.Result result = null;
-            for (LocalNode node : wanted.nodes()) {
-                NodeFolder files = folder.of(node);
-                NodeConfigFile.write(wanted, node, files);
-                result = OfflineNodeCommand.run(
-                        jvm,
-                        distribution,
-                        files.config(),
-                        OfflineNodeCommand.restore(backup, beside),
-                        step -> steps.accept(node.id() + ": " + step));
-                if (!result.isSuccess()) {
-                    folder.delete(wanted);
-                    break;
-                }
+            var results = new LocalCluster(folder, wanted, clock)
+                    .runOnEachNode(jvm, distribution, OfflineNodeCommand.restore(backup, beside), steps);
+            OfflineNodeCommand.Result last = results.lastEntry().getValue();
+            if (!last.isSuccess()) {
+                folder.delete(wanted);
             }
-            return Objects.requireNonNull(result, "a plan has nodes");
-        } catch (IOException e) {
-            throw new LocalClusterException("cannot write to " + folder.root() + ": " + e.getMessage());
+            return last;
         }
     }
 
@@ -125,8 +113,15 @@ public final class LocalCluster {
             NodeCommandLine jvm, Path distribution, List<String> arguments, Consumer<String> steps) {
         try (ClusterLock lock = ClusterLock.acquire(folder)) {
             requireStopped("run 'cluster down' first: the data is kept");
+            return runOnEachNode(jvm, distribution, arguments, steps);
+        }
+    }
+
+    private NavigableMap<String, OfflineNodeCommand.Result> runOnEachNode(
+            NodeCommandLine jvm, Path distribution, List<String> arguments, Consumer<String> steps) {
+        try {
             LocalCertificates.ensure(folder.certs(), spec, clock.now());
-            Map<String, OfflineNodeCommand.Result> results = new TreeMap<>();
+            NavigableMap<String, OfflineNodeCommand.Result> results = new TreeMap<>();
             for (LocalNode node : spec.nodes()) {
                 NodeFolder files = folder.of(node);
                 NodeConfigFile.write(spec, node, files);

@@ -25,17 +25,7 @@ public record LocalClusterSpec(
 
     /** Describes a new, empty cluster with the default cluster id. */
     public LocalClusterSpec(int nodeCount, int portOffset) {
-        this(nodeCount, portOffset, DEFAULT_CLUSTER_ID);
-    }
-
-    /** Describes a cluster without TLS. */
-    public LocalClusterSpec(int nodeCount, int portOffset, String clusterId) {
-        this(nodeCount, portOffset, clusterId, false);
-    }
-
-    /** Describes a cluster that does not enforce access control. */
-    public LocalClusterSpec(int nodeCount, int portOffset, String clusterId, boolean tls) {
-        this(nodeCount, portOffset, clusterId, tls, false, false);
+        this(nodeCount, portOffset, DEFAULT_CLUSTER_ID, false, false, false);
     }
 
     public LocalClusterSpec {
@@ -54,6 +44,11 @@ public record LocalClusterSpec(
             throw new IllegalArgumentException(
                     "port offset: " + portOffset + " (expected with --all-apis: 0.." + (portOffset - excess) + ')');
         }
+    }
+
+    /** Returns a copy with a different cluster id. */
+    public LocalClusterSpec withClusterId(String otherId) {
+        return new LocalClusterSpec(nodeCount, portOffset, otherId, tls, secure, allApis);
     }
 
     /** Returns a copy with a different port offset. */

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A text table with a header and aligned columns. Color codes do not count towards the width of a cell. */
 public final class TextTable {
@@ -15,22 +16,15 @@ public final class TextTable {
         this.headers = List.of(headers);
     }
 
-    /** Adds a row, which must have one cell per column. */
-    public TextTable row(Cell... cells) {
+    /** Adds a row with one value per column. A value that is not a {@link Cell} is shown as uncolored text. */
+    public TextTable row(Object... cells) {
         if (cells.length != headers.size()) {
             throw new IllegalArgumentException("cells: " + cells.length + " (expected: " + headers.size() + ')');
         }
-        rows.add(List.of(cells));
+        rows.add(Stream.of(cells)
+                .map(value -> value instanceof Cell cell ? cell : Cell.of(value.toString()))
+                .toList());
         return this;
-    }
-
-    /** Adds a row of uncolored cells. */
-    public TextTable row(String... cells) {
-        Cell[] plain = new Cell[cells.length];
-        for (int i = 0; i < cells.length; i++) {
-            plain[i] = Cell.of(cells[i]);
-        }
-        return row(plain);
     }
 
     /** Renders the table, header first, without trailing spaces. */

@@ -46,8 +46,8 @@ class LocalClusterSpecTest {
         assertThat(folder.findSpec()).isEmpty();
         folder.create(new LocalClusterSpec(5, 20));
         assertThat(folder.findSpec()).contains(new LocalClusterSpec(5, 20));
-        folder.create(new LocalClusterSpec(3, 0, "local-1a").withPortOffset(10));
-        assertThat(folder.findSpec()).contains(new LocalClusterSpec(3, 10, "local-1a"));
+        folder.create(new LocalClusterSpec(3, 0).withClusterId("local-1a").withPortOffset(10));
+        assertThat(folder.findSpec()).contains(new LocalClusterSpec(3, 10).withClusterId("local-1a"));
         folder.create(new LocalClusterSpec(3, 0).withAllApis(true).withPortOffset(10));
         assertThat(folder.findSpec().orElseThrow().allApis()).isTrue();
     }
@@ -55,7 +55,8 @@ class LocalClusterSpecTest {
     @Test
     void specWithoutClusterIdUsesTheDefault() throws IOException {
         Files.writeString(temporary.resolve("cluster.properties"), "nodes=3\nport-offset=0\n");
-        assertThat(new LocalClusterFolder(temporary).findSpec()).contains(new LocalClusterSpec(3, 0, "local"));
+        assertThat(new LocalClusterFolder(temporary).findSpec())
+                .contains(new LocalClusterSpec(3, 0).withClusterId("local"));
     }
 
     @Test

@@ -26,7 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -147,18 +147,12 @@ public final class ClusterUpCommand extends CliCommand {
 
     private void restore(Path file) throws IOException {
         BackupCommand.verified(session, file);
-        LocalClusterSpec previous = plan();
+
         // Each restore gets a new cluster id, so responses from one restored cluster cannot be mistaken for another's.
         String clusterId = LocalClusterSpec.DEFAULT_CLUSTER_ID
                 + '-'
                 + UUID.randomUUID().toString().substring(0, 8);
-        LocalClusterSpec plan = new LocalClusterSpec(
-                previous.nodeCount(),
-                previous.portOffset(),
-                clusterId,
-                previous.tls(),
-                previous.secure(),
-                previous.allApis());
+        LocalClusterSpec plan = plan().withClusterId(clusterId);
         OfflineNodeCommand.Result result;
         try (ProgressLine progress = session.progress()) {
             result = LocalCluster.restore(
@@ -193,26 +187,14 @@ public final class ClusterUpCommand extends CliCommand {
     }
 
     private LocalClusterSpec plan() {
-        Optional<LocalClusterSpec> existing = session.stateFolder().findSpec();
-        int nodeCount = nodes != null
-                ? nodes
-                : existing.map(LocalClusterSpec::nodeCount).orElse(DEFAULT_NODES);
-        int offset = portOffset != null
-                ? portOffset
-                : existing.map(LocalClusterSpec::portOffset).orElse(0);
-        String clusterId = existing.map(LocalClusterSpec::clusterId).orElse(LocalClusterSpec.DEFAULT_CLUSTER_ID);
-        boolean withTls = tls != null
-                ? tls
-                : secure || existing.map(LocalClusterSpec::tls).orElse(false);
+        LocalClusterSpec current = session.stateFolder().findSpec().orElse(new LocalClusterSpec(DEFAULT_NODES, 0));
         return new LocalClusterSpec(
-                nodeCount,
-                offset,
-                clusterId,
-                withTls,
-                secure || existing.map(LocalClusterSpec::secure).orElse(false),
-                allApis != null
-                        ? allApis
-                        : existing.map(LocalClusterSpec::allApis).orElse(false));
+                Objects.requireNonNullElse(nodes, current.nodeCount()),
+                Objects.requireNonNullElse(portOffset, current.portOffset()),
+                current.clusterId(),
+                Objects.requireNonNullElse(tls, secure || current.tls()),
+                secure || current.secure(),
+                Objects.requireNonNullElse(allApis, current.allApis()));
     }
 
     private void print(LocalCluster cluster, ClusterReport report) {

@@ -87,7 +87,7 @@ public final class AccessText {
                     entry.at() == null
                             ? "-"
                             : entry.at().truncatedTo(ChronoUnit.SECONDS).toString(),
-                    Long.toString(entry.revision()),
+                    entry.revision(),
                     entry.instanceId(),
                     entry.reason().name(),
                     entry.caller().isEmpty() ? "the registry" : entry.caller(),
@@ -107,7 +107,7 @@ public final class AccessText {
                     each.address(),
                     each.call(),
                     each.missing(),
-                    Long.toString(each.calls()),
+                    each.calls(),
                     HumanDuration.format(each.age()) + " ago",
                     each.allowedAsAnonymous() ? "allowed as anonymous" : "refused");
         }

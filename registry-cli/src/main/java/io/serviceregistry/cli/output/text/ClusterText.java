@@ -24,14 +24,14 @@ public final class ClusterText {
         for (MemberReport member : report.members()) {
             DigestAtIndex position = member.position();
             table.row(
-                    Cell.of(member.id()),
+                    member.id(),
                     new Cell(member.role(), member.role().equals("leader") ? TextTone.STRONG : TextTone.PLAIN),
                     health(member),
-                    Cell.of(member.descriptor().grpc()),
-                    Cell.of(member.descriptor().peer()),
-                    Cell.of(position == null ? "-" : Long.toString(position.revision())),
-                    Cell.of(position == null ? "-" : Long.toString(position.logIndex())),
-                    Cell.of(position == null ? "-" : position.digest()),
+                    member.descriptor().grpc(),
+                    member.descriptor().peer(),
+                    position == null ? "-" : Long.toString(position.revision()),
+                    position == null ? "-" : Long.toString(position.logIndex()),
+                    position == null ? "-" : position.digest(),
                     agreed(member),
                     member.status() == null ? Cell.of("-") : NodeText.level(member.status()));
         }

@@ -15,12 +15,12 @@ public final class NamespaceText {
         TextTable table = new TextTable("NAMESPACE", "SERVICES", "NOT HEALTHY", "HELD", "HEALTHY", "TOTAL");
         for (NamespaceSummary each : namespaces) {
             table.row(
-                    Cell.of(each.namespace()),
-                    Cell.of(Integer.toString(each.services())),
+                    each.namespace(),
+                    each.services(),
                     warnIfNonZero(each.impairedServices()),
                     warnIfNonZero(each.heldServices()),
                     new Cell(Integer.toString(each.healthy()), each.healthy() == 0 ? TextTone.BAD : TextTone.PLAIN),
-                    Cell.of(Integer.toString(each.total())));
+                    each.total());
         }
         return table;
     }

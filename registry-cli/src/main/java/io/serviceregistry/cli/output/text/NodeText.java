@@ -38,27 +38,27 @@ public final class NodeText {
         for (String address : addresses) {
             NodeStatus status = statuses.get(address);
             if (status == null) {
-                Cell[] row = new Cell[COLUMNS.length];
-                Arrays.fill(row, Cell.of("-"));
-                row[0] = Cell.of(address);
+                Object[] row = new Object[COLUMNS.length];
+                Arrays.fill(row, "-");
+                row[0] = address;
                 row[READY_COLUMN] =
                         new Cell(denied.contains(address) ? "refuses this caller" : "no answer", TextTone.BAD);
                 table.row(row);
                 continue;
             }
             table.row(
-                    Cell.of(address),
-                    Cell.of(status.header().nodeId()),
-                    Cell.of(status.header().role().name().toLowerCase(Locale.ROOT)),
+                    address,
+                    status.header().nodeId(),
+                    status.header().role().name().toLowerCase(Locale.ROOT),
                     ready(status),
-                    Cell.of(Long.toString(status.term())),
-                    Cell.of(Long.toString(status.header().logIndex())),
-                    Cell.of(Long.toString(status.header().revision())),
-                    Cell.of(Long.toString(status.services())),
-                    Cell.of(Long.toString(status.instances())),
-                    Cell.of(Long.toString(status.leases())),
-                    Cell.of(HumanDuration.format(status.uptime())),
-                    Cell.of(status.version()),
+                    status.term(),
+                    status.header().logIndex(),
+                    status.header().revision(),
+                    status.services(),
+                    status.instances(),
+                    status.leases(),
+                    HumanDuration.format(status.uptime()),
+                    status.version(),
                     level(status));
         }
         return table;

@@ -19,11 +19,11 @@ public final class OverrideText {
         TextTable table = new TextTable("SCOPE", "STATUS", "OWNER", "ENDS", "REASON");
         for (StatusOverride override : overrides) {
             table.row(
-                    Cell.of(override.scope().toString()),
+                    override.scope().toString(),
                     new Cell(override.status().name(), InstanceText.tone(override.status())),
-                    Cell.of(InstanceText.orDash(override.owner())),
-                    Cell.of(expiresIn(override.expiresAtMillis(), registryTimeMillis)),
-                    Cell.of(InstanceText.orDash(override.reason())));
+                    InstanceText.orDash(override.owner()),
+                    expiresIn(override.expiresAtMillis(), registryTimeMillis),
+                    InstanceText.orDash(override.reason()));
         }
         return table;
     }

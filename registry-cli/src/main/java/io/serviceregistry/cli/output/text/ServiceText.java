@@ -70,13 +70,13 @@ public final class ServiceText {
                     .map(count -> count.getValue() + " " + count.getKey())
                     .collect(Collectors.joining(", "));
             table.row(
-                    Cell.of(service.service()),
+                    service.service(),
                     new Cell(
                             Integer.toString(service.healthy()),
                             service.healthy() == 0 ? TextTone.BAD : TextTone.PLAIN),
-                    Cell.of(Integer.toString(service.total())),
-                    Cell.of(service.held() ? counts + " (held)" : counts),
-                    Cell.of(Long.toString(service.modifiedRevision())));
+                    service.total(),
+                    service.held() ? counts + " (held)" : counts,
+                    service.modifiedRevision());
         }
         return table;
     }
