@@ -8,7 +8,7 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.ReportedStatus;
 import io.serviceregistry.client.internal.call.Backoff;
-import io.serviceregistry.client.internal.call.ListenerNotifier;
+import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RegistrationEnvironment;

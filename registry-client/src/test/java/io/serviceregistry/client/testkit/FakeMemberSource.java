@@ -1,6 +1,6 @@
 package io.serviceregistry.client.testkit;
 
-import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.member.MemberSource;
 import io.serviceregistry.proto.v1.ListMembersResponse;
 import io.serviceregistry.proto.v1.Member;

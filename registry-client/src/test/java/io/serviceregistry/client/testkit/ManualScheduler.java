@@ -1,6 +1,6 @@
 package io.serviceregistry.client.testkit;
 
-import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.time.Duration;
 import java.util.PriorityQueue;
 

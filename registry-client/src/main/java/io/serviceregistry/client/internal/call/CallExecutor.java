@@ -5,6 +5,8 @@ import io.serviceregistry.client.ErrorDetails;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -15,7 +15,7 @@ import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallKind;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
-import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;

@@ -15,7 +15,7 @@ import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
-import io.serviceregistry.client.internal.call.RecoveringScheduler;
+import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.RegisterResponse;

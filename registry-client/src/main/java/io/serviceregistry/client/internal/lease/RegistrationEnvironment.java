@@ -1,9 +1,9 @@
 package io.serviceregistry.client.internal.lease;
 
 import io.serviceregistry.client.internal.call.Backoff;
-import io.serviceregistry.client.internal.call.ListenerNotifier;
 import io.serviceregistry.client.internal.call.RegistrationRpcs;
-import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.time.InstantSource;
 
 /** The dependencies shared by all registrations of a client. */

@@ -4,7 +4,7 @@ import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
-import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;

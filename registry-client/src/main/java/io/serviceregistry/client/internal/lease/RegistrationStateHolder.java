@@ -5,7 +5,7 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.RegistrationCounters;
 import io.serviceregistry.client.RegistrationListener;
 import io.serviceregistry.client.RegistrationState;
-import io.serviceregistry.client.internal.call.AwaitableState;
+import io.serviceregistry.client.internal.concurrent.AwaitableState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

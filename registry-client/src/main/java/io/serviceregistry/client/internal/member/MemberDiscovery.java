@@ -2,8 +2,8 @@ package io.serviceregistry.client.internal.member;
 
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.NodeSelector;
-import io.serviceregistry.client.internal.call.RecoveringScheduler;
-import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.proto.v1.ListMembersResponse;
 import io.serviceregistry.proto.v1.Member;
 import io.serviceregistry.proto.v1.ResponseHeader;

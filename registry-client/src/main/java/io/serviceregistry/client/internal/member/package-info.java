@@ -1,7 +1,7 @@
 /**
  * Discovers the members of a running cluster and the addresses at which this client can reach them.
  *
- * <p>Confined to the thread of the injected {@link io.serviceregistry.client.internal.call.SerialScheduler}.
+ * <p>Confined to the thread of the injected {@link io.serviceregistry.client.internal.concurrent.SerialScheduler}.
  */
 @NullMarked
 package io.serviceregistry.client.internal.member;

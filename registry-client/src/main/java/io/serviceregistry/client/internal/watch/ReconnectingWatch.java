@@ -13,7 +13,7 @@ import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallKind;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
-import io.serviceregistry.client.internal.call.RecoveringScheduler;
+import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;

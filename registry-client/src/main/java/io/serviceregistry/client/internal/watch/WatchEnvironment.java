@@ -2,7 +2,7 @@ package io.serviceregistry.client.internal.watch;
 
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.NodeSelector;
-import io.serviceregistry.client.internal.call.SerialScheduler;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -2,7 +2,7 @@ package io.serviceregistry.client.internal.watch;
 
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchState;
-import io.serviceregistry.client.internal.call.ListenerNotifier;
+import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 
 /** Forwards the events of a watch to the application's listener, on the listener executor. */
 public record WatchListenerAdapter(WatchListener listener, ListenerNotifier notifier) implements WatchObserver {

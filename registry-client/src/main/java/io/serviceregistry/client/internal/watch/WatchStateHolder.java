@@ -2,7 +2,7 @@ package io.serviceregistry.client.internal.watch;
 
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.WatchState;
-import io.serviceregistry.client.internal.call.AwaitableState;
+import io.serviceregistry.client.internal.concurrent.AwaitableState;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;

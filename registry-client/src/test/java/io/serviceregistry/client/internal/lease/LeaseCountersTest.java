@@ -11,7 +11,7 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
-import io.serviceregistry.client.internal.call.ListenerNotifier;
+import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.FakeRegistrationRpcs;
 import io.serviceregistry.client.testkit.FakeRenewalStreams;

@@ -1,4 +1,4 @@
-package io.serviceregistry.client.internal.call;
+package io.serviceregistry.client.internal.concurrent;
 
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RecoveringScheduler implements SerialScheduler {
 
-    static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    public static final long RETRY_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final Logger log = LoggerFactory.getLogger(RecoveringScheduler.class);
 

@@ -1,4 +1,4 @@
-package io.serviceregistry.client.internal.call;
+package io.serviceregistry.client.internal.concurrent;
 
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

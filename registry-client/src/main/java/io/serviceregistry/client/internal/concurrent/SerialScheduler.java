@@ -1,4 +1,4 @@
-package io.serviceregistry.client.internal.call;
+package io.serviceregistry.client.internal.concurrent;
 
 /**
  * A clock and a single-threaded task executor. Production code uses a daemon thread, and tests advance the time manually.
