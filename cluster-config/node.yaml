@@ -181,6 +181,12 @@ auth:
   # The claim with the caller's name, or with a list of names. Dots select a nested claim: realm_access.roles.
   jwt-claim: sub
 
+# The web UI: see docs/guides/web-ui.md.
+ui:
+  # Origins of load balancers at which the UI may make changes, such as [https://registry.example.com]. IP addresses,
+  # localhost and the host names of members need no entry. Any page at a listed origin can send changes.
+  origins: ""
+
 # Rate limits of this node, in requests per second and caller. Each IP address counts as one anonymous caller. 0 means
 # unlimited.
 budget:

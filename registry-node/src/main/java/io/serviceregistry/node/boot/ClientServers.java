@@ -102,7 +102,8 @@ record ClientServers(
             http.add(config.eureka().protocol(), () -> eureka.routes(forwardToPeers, threads.rpc()));
         }
         servers.addAll(http.build(
-                List.of(new CrossOriginPolicy(cluster, tls.mode()), new MemoryLimitedResponses(responses)), calls));
+                List.of(new CrossOriginPolicy(cluster, tls.mode(), config.ui()), new MemoryLimitedResponses(responses)),
+                calls));
         if (config.dns().protocol().enabled()) {
             servers.add(dns(calls));
         }

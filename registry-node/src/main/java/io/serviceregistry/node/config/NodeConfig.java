@@ -23,6 +23,7 @@ import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.config.section.SelfPreservationConfig;
 import io.serviceregistry.node.config.section.ShutdownConfig;
 import io.serviceregistry.node.config.section.TlsConfig;
+import io.serviceregistry.node.config.section.UiConfig;
 import io.serviceregistry.node.config.section.WatchConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
@@ -52,6 +53,7 @@ public record NodeConfig(
         TlsConfig tls,
         AuthConfig auth,
         TrustedProxies proxies,
+        UiConfig ui,
         RateLimitConfig budget,
         AuditConfig audit,
         HealthCheckConfig checks,

@@ -24,6 +24,7 @@ import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.config.section.SelfPreservationConfig;
 import io.serviceregistry.node.config.section.ShutdownConfig;
 import io.serviceregistry.node.config.section.TlsConfig;
+import io.serviceregistry.node.config.section.UiConfig;
 import io.serviceregistry.node.config.section.WatchConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.MessageEscaper;
@@ -125,6 +126,7 @@ public final class NodeConfigLoader {
                         values.duration("tls.connection-age")),
                 AuthConfig.read(values),
                 TrustedProxies.parse(values.list(TrustedProxies.KEY)),
+                new UiConfig(values.list(UiConfig.ORIGINS)),
                 new RateLimitConfig(
                         values.number("budget.reads"),
                         values.number("budget.writes"),

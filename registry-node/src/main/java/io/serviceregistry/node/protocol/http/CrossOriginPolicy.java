@@ -11,6 +11,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.section.UiConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.NodeTlsMode;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Writes</b> are accepted only from this node's own origin, with a host that is safe from DNS rebinding: an IP address,
- *       {@code localhost}, or the host of a member. Writes from other origins are rejected without being parsed.
+ *       {@code localhost}, or the host of a member. They are also accepted from the origins in {@code ui.origins}, whatever the
+ *       {@code Host} header, which a proxy may rewrite. Writes from other origins are rejected without being parsed.
  *   <li><b>Reads</b> of {@code /v1/} are allowed for the origins of all members, so that the web UI keeps working if its node fails. The
  *       browser withholds the response from any other origin.
  * </ul>
@@ -49,11 +51,13 @@ public final class CrossOriginPolicy implements HttpRoutes {
 
     private final ClusterTopology cluster;
     private final NodeTlsMode mode;
+    private final UiConfig ui;
 
     /** Creates the policy. The members of {@code cluster} are read again for each request. */
-    public CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode) {
+    public CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, UiConfig ui) {
         this.cluster = cluster;
         this.mode = mode;
+        this.ui = ui;
     }
 
     @Override
@@ -81,7 +85,9 @@ public final class CrossOriginPolicy implements HttpRoutes {
                         HttpStatus.FORBIDDEN,
                         "FOREIGN_ORIGIN",
                         "origin: " + MessageEscaper.quote(origin)
-                                + " (expected: a page of this node, by its IP address, localhost, or the host of a member)",
+                                + " may not make changes (expected: a page of this node at an IP address, localhost or"
+                                + " the host name of a member). If this is the address of your load balancer, add it to "
+                                + UiConfig.ORIGINS + " on every node",
                         Map.of(ApiErrors.OUTCOME, ApiErrors.NOT_APPLIED))
                 .toHttpResponse();
     }
@@ -102,6 +108,9 @@ public final class CrossOriginPolicy implements HttpRoutes {
 
     /** Returns true if a page from this origin may send writes to this authority ({@code host:port}). */
     boolean allowsWrite(String origin, @Nullable String authority) {
+        if (ui.origins().contains(lower(origin))) {
+            return true;
+        }
         if (authority == null) {
             return false;
         }

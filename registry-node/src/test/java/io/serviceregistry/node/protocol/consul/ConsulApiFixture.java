@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.section.ProtocolConfig;
+import io.serviceregistry.node.config.section.UiConfig;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -61,7 +62,7 @@ public final class ConsulApiFixture implements AutoCloseable {
                         name -> Executors.defaultThreadFactory(),
                         new Random(1)));
         http = HttpServerFixture.open(node.responseMemory, any -> server -> {
-            new CrossOriginPolicy(GrpcApiFixture.CLUSTER, PlaintextFixtures.TLS.mode()).addTo(server);
+            new CrossOriginPolicy(GrpcApiFixture.CLUSTER, PlaintextFixtures.TLS.mode(), UiConfig.DEFAULT).addTo(server);
             api.routes().addTo(server);
         });
         node.applyAsOperator(new RaiseFeatureLevel(1, FeatureLevel.PROBES));

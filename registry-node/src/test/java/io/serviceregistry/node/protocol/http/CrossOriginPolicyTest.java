@@ -8,6 +8,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.section.UiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -26,7 +27,8 @@ class CrossOriginPolicyTest {
     private static final CrossOriginPolicy POLICY = new CrossOriginPolicy(
             ClusterConfigs.withHttpAddresses(
                     "127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "registry-4:80"),
-            NodeTlsMode.OFF);
+            NodeTlsMode.OFF,
+            new UiConfig(List.of("HTTPS://LB.example.com:443/", "http://lb.example.com:8080")));
 
     private final AtomicInteger changes = new AtomicInteger();
     private HttpServerFixture http;
@@ -68,7 +70,8 @@ class CrossOriginPolicyTest {
                         return now;
                     }
                 },
-                NodeTlsMode.OFF);
+                NodeTlsMode.OFF,
+                UiConfig.DEFAULT);
         assertThat(rules.allowsWrite("http://old.example:7501", "old.example:7501"))
                 .isTrue();
         assertThat(rules.allowsWrite("http://new.example:7501", "new.example:7501"))
@@ -100,6 +103,15 @@ class CrossOriginPolicyTest {
                 "http://registry-2.example.com:7501, 127.0.0.1:7501, false",
                 "http://127.0.0.1, 127.0.0.1:7501, false",
                 "ftp://127.0.0.1:7501, 127.0.0.1:7501, false",
+                // ui.origins: the scheme, host and port must all match, but a proxy may rewrite the authority
+                "https://lb.example.com, lb.example.com, true",
+                "https://lb.example.com, 127.0.0.1:7501, true",
+                "http://lb.example.com:8080, lb.example.com:8080, true",
+                "http://lb.example.com, lb.example.com, false",
+                "https://lb.example.com:8080, lb.example.com:8080, false",
+                "https://a.lb.example.com, a.lb.example.com, false",
+                "https://lb.example.com.evil.example, lb.example.com.evil.example, false",
+                "https://evil.example, lb.example.com, false",
                 // DNS rebinding and other foreign hosts
                 "http://rebound.example:7501, rebound.example:7501, false",
                 "http://127.0.0.1.example:7501, 127.0.0.1.example:7501, false",
@@ -128,6 +140,7 @@ class CrossOriginPolicyTest {
         "http://127.0.0.1:7502, false",
         "http://localhost:7501, false",
         "http://evil.example, false",
+        "https://lb.example.com, false",
         "null, false",
     })
     void allowsReadsFromMemberOrigins(String origin, boolean allowed) throws Exception {
@@ -152,6 +165,7 @@ class CrossOriginPolicyTest {
                 .POST(BodyPublishers.ofString("{}")));
         assertThat(rejected.statusCode()).isEqualTo(403);
         assertThat(http.json(rejected).get("reason").asText()).isEqualTo("FOREIGN_ORIGIN");
+        assertThat(http.json(rejected).get("detail").asText()).contains("http://evil.example", "ui.origins");
         assertThat(http.json(rejected).get("particulars").get("outcome").asText())
                 .isEqualTo("not_applied");
         assertThat(changes).hasValue(0);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.node.config.section.UiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
@@ -41,7 +42,8 @@ final class RestServerFixture implements AutoCloseable {
         server = new HttpServer(
                 GrpcApiFixture.loopback("cluster.members[0].http", 0),
                 List.of(
-                        new CrossOriginPolicy(ClusterConfigs.withHttpAddresses(MEMBER), NodeTlsMode.OFF),
+                        new CrossOriginPolicy(
+                                ClusterConfigs.withHttpAddresses(MEMBER), NodeTlsMode.OFF, UiConfig.DEFAULT),
                         new MemoryLimitedResponses(node.responseMemory),
                         new RestRoutes(
                                 new InProcessGrpcInvoker(node.services, MAX_BYTES),

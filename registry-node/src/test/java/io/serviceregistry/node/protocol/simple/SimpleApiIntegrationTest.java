@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.simple;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.node.config.section.UiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -146,7 +147,8 @@ class SimpleApiIntegrationTest {
         void rejectsCrossOriginRegistration() throws Exception {
             HttpRoutes small = new SimpleApiRoutes(http.registrations(), http.discovery(), http::status, new Random(1));
             try (HttpServerFixture guarded = HttpServerFixture.open(fixture -> server -> {
-                new CrossOriginPolicy(ClusterConfigs.withHttpAddresses("127.0.0.2:7501"), NodeTlsMode.OFF)
+                new CrossOriginPolicy(
+                                ClusterConfigs.withHttpAddresses("127.0.0.2:7501"), NodeTlsMode.OFF, UiConfig.DEFAULT)
                         .addTo(server);
                 small.addTo(server);
             })) {
