@@ -2,11 +2,13 @@ package io.serviceregistry.node.boot;
 
 import io.grpc.BindableService;
 import io.serviceregistry.node.api.ApiOperations;
+import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.boot.threads.NodeThreads;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.ServerUrl;
+import io.serviceregistry.node.metrics.MetricHistory;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.metrics.RequestMetrics;
 import io.serviceregistry.node.net.limits.PortQuotas;
@@ -29,10 +31,12 @@ import io.serviceregistry.node.protocol.http.CrossOriginPolicy;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.NodeHealthRoutes;
+import io.serviceregistry.node.protocol.prometheus.MetricHistoryRoutes;
 import io.serviceregistry.node.protocol.prometheus.MetricsRoutes;
 import io.serviceregistry.node.protocol.prometheus.ScrapeTargetRoutes;
 import io.serviceregistry.node.protocol.rest.RestRoutes;
 import io.serviceregistry.node.protocol.simple.SimpleApiRoutes;
+import io.serviceregistry.node.protocol.ui.UiDataRoutes;
 import io.serviceregistry.node.protocol.ui.UiRoutes;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.sync.bridge.BridgeThread;
@@ -46,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Builds a node's protocol servers for clients, which all call the same API operations. Add a new protocol in {@link #startAll}. */
@@ -141,7 +146,17 @@ record ClientServers(
                         operations.discovery(),
                         operations.administration()::self,
                         new Random(new SecureRandom().nextLong())),
-                new UiRoutes(cluster, tls.mode()));
+                new UiRoutes(cluster, tls.mode()),
+                new UiDataRoutes(operations.discovery().catalog(), threads.searches(), clock),
+                metricHistory());
+    }
+
+    private HttpRoutes metricHistory() {
+        AdminOperations admin = operations.administration();
+        MetricHistory history = new MetricHistory(
+                metrics, () -> admin.self().ready(), () -> admin.self().instances(), clock);
+        var unused = threads.timer().scheduleWithFixedDelay(history::tick, 0, 1, TimeUnit.SECONDS);
+        return new MetricHistoryRoutes(admin, history);
     }
 
     private ConsulApiServer consul() {

@@ -25,10 +25,9 @@ import java.util.stream.LongStream;
  */
 public final class NodeMetrics implements AutoCloseable {
     /** Latency histogram buckets, from a local read up to the longest time that a request may wait. */
-    private static final Duration[] BUCKETS = LongStream.of(
-                    1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000)
+    static final List<Duration> BUCKETS = LongStream.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000)
             .mapToObj(Duration::ofMillis)
-            .toArray(Duration[]::new);
+            .toList();
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final ProcessMetrics process = new ProcessMetrics(registry);
@@ -64,9 +63,20 @@ public final class NodeMetrics implements AutoCloseable {
         require(metric, metric.kind() == Kind.TIMER);
         return Timer.builder(metric.meter())
                 .description(metric.description())
-                .serviceLevelObjectives(BUCKETS)
+                .serviceLevelObjectives(BUCKETS.toArray(Duration[]::new))
                 .tags(tags)
                 .register(registry);
+    }
+
+    /** Returns the value of the counter with the given tags, or 0 if it is not registered. */
+    long count(Metric metric, String... tags) {
+        FunctionCounter counter = registry.find(metric.meter()).tags(tags).functionCounter();
+        return counter == null ? 0 : (long) counter.count();
+    }
+
+    /** Returns the sum of the histograms of a timer metric over all its tags. */
+    LatencyCounts latencies(Metric metric) {
+        return LatencyCounts.of(registry.find(metric.meter()).timers());
     }
 
     /** Adds an action that the scraping thread runs before each scrape, for example to read a value that several gauges share. */

@@ -72,7 +72,7 @@ class CrossProtocolClusterTest {
         });
         // The routes of the web UI are not in the OpenAPI document.
         List<String> routes = node.nodes().routes("n1").stream()
-                .filter(route -> !route.matches("(GET |HEAD )?/(ui(/.*)?)?"))
+                .filter(route -> !route.matches("(GET |HEAD )?/((v1/)?ui(/.*)?)?"))
                 .toList();
         assertThat(routes)
                 .hasSizeGreaterThan(20)

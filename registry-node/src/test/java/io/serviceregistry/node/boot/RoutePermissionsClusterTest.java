@@ -60,6 +60,10 @@ class RoutePermissionsClusterTest {
             GET    /eureka/svips/_                   DISCOVER  READ
             GET    /prometheus/sd                     DISCOVER  READ
             GET    /metrics                           ANY_GRANT LOOK
+            GET    /v1/ui/metrics                     ANY_GRANT LOOK
+            GET    /v1/ui/search                      DISCOVER  READ
+            GET    /v1/ui/hosts                       DISCOVER  READ
+            GET    /v1/ui/unhealthy                   DISCOVER  READ
             GET    /health                            PUBLIC    -
             GET    /livez                             PUBLIC    -
             GET    /readyz                            PUBLIC    -

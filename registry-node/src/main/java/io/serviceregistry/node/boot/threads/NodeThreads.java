@@ -2,6 +2,7 @@ package io.serviceregistry.node.boot.threads;
 
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.net.listener.GrpcTransport;
+import io.serviceregistry.node.protocol.ui.UiDataRoutes;
 import io.serviceregistry.node.replica.ReplicaThreads;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
@@ -30,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param disk runs tasks that may block while the disk is stalled
  * @param raftRequests makes Ratis calls that take its lock and may block on the disk; rejects tasks if its queue is full
  * @param scrapes builds responses for scrapers, one at a time; rejects tasks if its queue is full
+ * @param searches scans the catalog for the web UI, one query at a time; rejects tasks if its queue is full
  * @param backups streams up to two backups, each as fast as its client reads; rejects a third
  * @param scheduledBackups writes to {@code backup.dir}, which may hang; its thread starts only if that is set
  * @param certificates reloads the TLS and operator files, whose volume may hang
@@ -50,6 +52,7 @@ public record NodeThreads(
         ExecutorService disk,
         ExecutorService raftRequests,
         ExecutorService scrapes,
+        ExecutorService searches,
         ExecutorService backups,
         ScheduledThreadPoolExecutor scheduledBackups,
         ScheduledThreadPoolExecutor certificates,
@@ -84,6 +87,7 @@ public record NodeThreads(
                 Executors.newSingleThreadExecutor(named(nodeId + "-disk")),
                 singleThread(named(nodeId + "-requests"), MAX_WAITING_REQUESTS),
                 singleThread(named(nodeId + "-pages"), MAX_WAITING_SCRAPES),
+                singleThread(named(nodeId + "-search"), UiDataRoutes.MAX_WAITING_SCANS),
                 backups(named(nodeId + "-backup")),
                 scheduler(nodeId + "-scheduled-backup", faults),
                 scheduler(nodeId + "-certificates", faults),
@@ -153,6 +157,7 @@ public record NodeThreads(
         disk.shutdownNow();
         raftRequests.shutdownNow();
         scrapes.shutdownNow();
+        searches.shutdownNow();
         backups.shutdownNow();
         scheduledBackups.shutdownNow();
         certificates.shutdownNow();
