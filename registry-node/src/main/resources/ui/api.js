@@ -1,100 +1,101 @@
-// Calls of the REST API. Reads go to whichever node the page follows; changes to the node that it came from, as no other takes them.
+// The REST API client. Reads go to the node that the UI is connected to. Writes go to the origin of the page, because nodes
+// reject cross-origin writes.
 import {authorization, token} from './token.js';
 
-export const HOME = location.origin;
+export const ORIGIN = location.origin;
 
-/** An error as a node told it, or one of the way there. */
-export class Problem extends Error {
+/** An error response from a node, or a network failure. */
+export class ApiError extends Error {
   constructor(detail, {status = 0, reason = '', particulars = {}, unreachable = false} = {}) {
     super(detail);
     Object.assign(this, {status, reason, particulars, unreachable});
   }
 
-  /** The node is well: the caller lacks a token or a right. */
-  get refused() {
+  /** True if the token is missing or invalid, or the user lacks a permission. */
+  get denied() {
     return this.reason === 'UNAUTHENTICATED' || this.reason === 'PERMISSION_DENIED';
   }
 
-  /** For people. */
+  /** The error message to display. */
   get text() {
-    if (this.refused) {
-      return `Not allowed: ${this.message}`;
+    if (this.denied) {
+      return `Access denied: ${this.message}`;
     }
-    const unknown = this.particulars.outcome === 'indeterminate' ? ' Nobody knows whether it was done: look before you try again.' : '';
+    const unknown = this.particulars.outcome === 'indeterminate' ? ' The change may have been applied: check before you retry.' : '';
     return (this.reason ? `${this.reason}: ${this.message}` : this.message) + unknown;
   }
 }
 
-/** A part of a path. Browsers take "." and ".." for steps along it, however they are written; with a space they are names like others. */
-export function part(name) {
+/** Encodes a path segment. Browsers resolve "." and ".." even if they are percent-encoded, so a space is appended, which nodes ignore. */
+function segment(name) {
   return encodeURIComponent(name === '.' || name === '..' ? `${name} ` : name);
 }
 
 export function servicePath(namespace, service) {
-  return `/v1/namespaces/${part(namespace)}/services/${part(service)}`;
+  return `/v1/namespaces/${segment(namespace)}/services/${segment(service)}`;
 }
 
 export function instancePath({namespace, service, instance_id: id}) {
-  return `${servicePath(namespace, service)}/instances/${part(id)}`;
+  return `${servicePath(namespace, service)}/instances/${segment(id)}`;
 }
 
-/** Where the override of an instance, a service or a zone is. */
+/** Returns the path of the status override of an instance, a service or a zone. */
 export function overridePath({instance, service, zone}) {
   return instance ? `${instancePath(instance)}/override`
       : service ? `${servicePath(service.namespace, service.service)}/override`
-      : `/v1/namespaces/${part(zone.namespace)}/zones/${part(zone.zone)}/override`;
+      : `/v1/namespaces/${segment(zone.namespace)}/zones/${segment(zone.zone)}/override`;
 }
 
-/** Opens a response that is none of an error. */
-export async function open(base, path, {method = 'GET', body, signal} = {}) {
+/** Sends a request and returns the response. Throws ApiError unless the status is 2xx. */
+export async function send(origin, path, {method = 'GET', body, signal} = {}) {
   let response;
   try {
-    response = await fetch(base + path, {
+    response = await fetch(origin + path, {
       method,
       signal,
       body: body === undefined ? undefined : JSON.stringify(body),
-      headers: {...authorization(base), ...(body === undefined ? {} : {'content-type': 'application/json'})},
+      headers: {...authorization(origin), ...(body === undefined ? {} : {'content-type': 'application/json'})},
       cache: 'no-store',
       credentials: 'omit',
       redirect: 'error',
       referrerPolicy: 'no-referrer',
     });
-  } catch (failure) {
-    throw new Problem(`${host(base)} cannot be reached`, {unreachable: true});
+  } catch {
+    throw new ApiError(`${host(origin)} is unreachable`, {unreachable: true});
   }
   if (!response.ok) {
-    throw await problem(base, response);
+    throw await readError(origin, response);
   }
   return response;
 }
 
-/** Reads JSON, or gives up. An answer to somebody who has signed in or out meanwhile does not count. */
-export async function get(base, path, timeoutMillis = 5_000) {
+/** Reads a JSON resource. Repeats the request if the user signed in or out while it was in flight. */
+export async function get(origin, path, timeoutMillis = 5_000) {
   const sent = token();
-  const answer = open(base, path, {signal: AbortSignal.timeout(timeoutMillis)}).then(response => response.json());
-  await Promise.allSettled([answer]);
-  return token() === sent ? answer : get(base, path, timeoutMillis);
+  const result = send(origin, path, {signal: AbortSignal.timeout(timeoutMillis)}).then(response => response.json());
+  await Promise.allSettled([result]);
+  return token() === sent ? result : get(origin, path, timeoutMillis);
 }
 
-/** Changes something, at the node that this page came from. */
-export async function change(method, path, body) {
-  const response = await open(HOME, path, {method, body, signal: AbortSignal.timeout(15_000)});
+/** Sends a write to the origin of the page, and returns the JSON response. */
+export async function write(method, path, body) {
+  const response = await send(ORIGIN, path, {method, body, signal: AbortSignal.timeout(15_000)});
   return response.json();
 }
 
-export function host(base) {
-  return base.replace(/^https?:\/\//, '');
+export function host(origin) {
+  return origin.replace(/^https?:\/\//, '');
 }
 
-/** The problem that an event of a stream is. */
-export function problemOf(json) {
-  return new Problem(json.detail, {status: json.status, reason: json.reason, particulars: json.particulars ?? {}});
+/** Converts an RFC 9457 problem object to an ApiError. */
+export function toApiError(json) {
+  return new ApiError(json.detail, {status: json.status, reason: json.reason, particulars: json.particulars ?? {}});
 }
 
-async function problem(base, response) {
+async function readError(origin, response) {
   try {
-    return problemOf(await response.json());
-  } catch (notJson) {
-    return new Problem(`${host(base)} answers ${response.status}`, {status: response.status});
+    return toApiError(await response.json());
+  } catch {
+    return new ApiError(`${host(origin)} responded with status ${response.status}`, {status: response.status});
   }
 }

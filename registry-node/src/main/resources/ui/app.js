@@ -1,49 +1,41 @@
-// Starts the page: what is in the address bar, what the cluster says, and what is drawn of it.
-import {follow} from './live.js';
-import {hurry, start} from './polls.js';
-import {route} from './route.js';
-import {changed, forgetNamespace, onChange, resetFilter, state} from './state.js';
-import {el, render} from './tags.js';
+// The entry point: connects routing, data loading and rendering.
+import {el, render} from './dom.js';
+import {refresh, startPolling} from './polling.js';
+import {parseRoute} from './route.js';
+import {changed, onChange, resetPage, state} from './state.js';
 import {isSigningIn} from './view/access.js';
-import {askAsGiven, showDialog} from './view/dialog.js';
+import {openDialogFromUrl, syncDialog} from './view/dialog.js';
 import {shell} from './view/shell.js';
+import {watchRoute} from './watch.js';
 
 const app = document.getElementById('app');
-let headingWanted = false;
+let focusPending = false;
 
 onChange(() => {
   render(shell(), app);
-  showDialog(!isSigningIn());
-  if (headingWanted) {
-    headingWanted = false;
-    document.querySelector('#main h1')?.focus();
+  syncDialog(!isSigningIn());
+  if (focusPending) {
+    focusPending = false;
+    (document.querySelector('#main .query input') ?? document.querySelector('#main h1'))?.focus();
   }
 });
 
-function go() {
-  const {namespace} = state.route;
-  state.route = route(location.hash);
-  const {service = '', instance = ''} = state.route.given;
-  resetFilter({service, instance});
-  state.dialog = null;
-  state.signIn = null;
-  document.title = [state.route.instanceId, state.route.service, state.route.page, 'Service registry'].filter(Boolean).join(' · ');
-  if (state.route.namespace !== namespace) {
-    forgetNamespace();
-    follow(state.route.namespace, hurry);
-  }
-  hurry();
+function navigate() {
+  state.route = parseRoute(location.hash);
+  resetPage();
+  const {instanceId, service, host, page} = state.route;
+  document.title = [instanceId, service, host, page, 'Service registry'].filter(Boolean).join(' · ');
+  watchRoute(refresh);
+  refresh();
   changed();
-  askAsGiven(state.route.given);
+  openDialogFromUrl(state.route.params);
 }
 
 window.addEventListener('hashchange', () => {
-  headingWanted = true;
-  go();
+  focusPending = true;
+  navigate();
 });
-state.route = route(location.hash);
 app.replaceChildren();
-follow(state.route.namespace, hurry);
-start();
-go();
+navigate();
+startPolling();
 render(el.p({class: 'loading'}, 'Loading…'), app);

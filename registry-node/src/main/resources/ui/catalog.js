@@ -1,38 +1,31 @@
-// The instances of a namespace by service, kept up with what a watch says.
+// The watched instances of a namespace, grouped by service and updated from watch events.
 
 class Service {
   constructor(name) {
     this.name = name;
     this.instances = new Map();
-    this.forgetCounts();
+    this.invalidate();
   }
 
-  forgetCounts() {
-    this.known = null;
+  invalidate() {
+    this.cachedCounts = null;
+    this.cachedTags = null;
+    this.order = null;
   }
 
-  /** {total, healthy, failing, held, modified, statuses: {UP: 3, …}}, counted when somebody asks. */
+  /** The instance and check counts, in the format of /v1/ui/unhealthy. Computed on first use after a change. */
   get counts() {
-    if (this.known === null) {
-      const counts = {total: this.instances.size, healthy: 0, held: false, overridden: 0, modified: 0, latest: '', statuses: {}};
-      for (const instance of this.instances.values()) {
-        counts.healthy += instance.healthy ? 1 : 0;
-        counts.held ||= instance.held;
-        counts.overridden += instance.override ? 1 : 0;
-        if (Number(instance.modified_at_millis) >= counts.modified) {
-          counts.modified = Number(instance.modified_at_millis);
-          counts.latest = instance.reason;
-        }
-        counts.statuses[instance.status] = (counts.statuses[instance.status] ?? 0) + 1;
-      }
-      counts.failing = (counts.statuses.EFFECTIVE_STATUS_DOWN ?? 0) + (counts.statuses.EFFECTIVE_STATUS_LAPSED ?? 0);
-      counts.trouble = trouble(counts);
-      this.known = counts;
-    }
-    return this.known;
+    this.cachedCounts ??= count(this.instances.values());
+    return this.cachedCounts;
   }
 
-  /** In the order of their ids, as the registry has it. */
+  /** The distinct tags of all instances, sorted. */
+  get tags() {
+    this.cachedTags ??= [...new Set([...this.instances.values()].flatMap(({spec}) => spec.tags))].sort();
+    return this.cachedTags;
+  }
+
+  /** The instances, sorted by id. */
   get sorted() {
     this.order ??= [...this.instances.values()].sort((a, b) => compare(id(a), id(b)));
     return this.order;
@@ -45,7 +38,7 @@ export class Catalog {
     this.order = null;
   }
 
-  /** In the order of their names. */
+  /** The services, sorted by name. */
   get sorted() {
     this.order ??= [...this.services.values()].sort((a, b) => compare(a.name, b.name));
     return this.order;
@@ -56,12 +49,12 @@ export class Catalog {
   }
 
   put(instance) {
-    const service = this.touch(instance.spec.key.service);
+    const service = this.modify(instance.spec.key.service);
     service.instances.set(instance.spec.key.instance_id, instance);
   }
 
   remove(key) {
-    const service = this.touch(key.service);
+    const service = this.modify(key.service);
     service.instances.delete(key.instance_id);
     if (service.instances.size === 0) {
       this.services.delete(key.service);
@@ -69,7 +62,7 @@ export class Catalog {
     }
   }
 
-  /** Takes one event of a watch. */
+  /** Applies one watch event. */
   apply(event) {
     if (event.instance) {
       this.put(event.instance);
@@ -78,25 +71,39 @@ export class Catalog {
     }
   }
 
-  touch(name) {
+  modify(name) {
     let service = this.services.get(name);
     if (!service) {
       service = new Service(name);
       this.services.set(name, service);
       this.order = null;
     }
-    service.forgetCounts();
-    service.order = null;
+    service.invalidate();
     return service;
   }
 }
 
-/**
- * How bad it is, as a number; 0 when all is well. A service that nobody can call is worse than any other; who is down or silent is worse
- * than who was taken out, or is about to start.
- */
-function trouble({total, healthy, failing, held}) {
-  return (healthy === 0 ? 1e12 : 0) + failing * 1e6 + (total - healthy) + (held ? 1 : 0);
+function count(instances) {
+  const counts = {total: 0, healthy: 0, statuses: {}, warning_checks: 0, critical_checks: 0, held: false, overridden: 0, modified_at_millis: 0, reason: ''};
+  for (const instance of instances) {
+    counts.total++;
+    counts.healthy += instance.healthy ? 1 : 0;
+    counts.statuses[instance.status] = (counts.statuses[instance.status] ?? 0) + 1;
+    counts.warning_checks += checksIn(instance, 'WARNING').length;
+    counts.critical_checks += checksIn(instance, 'CRITICAL').length;
+    counts.held ||= instance.held;
+    counts.overridden += instance.override ? 1 : 0;
+    if (Number(instance.modified_at_millis) >= counts.modified_at_millis) {
+      counts.modified_at_millis = Number(instance.modified_at_millis);
+      counts.reason = instance.reason;
+    }
+  }
+  return counts;
+}
+
+/** Returns the health checks of an instance that have the given status. */
+export function checksIn(instance, status) {
+  return instance.spec.checks.filter(check => check.status === `CHECK_STATUS_${status}`);
 }
 
 const id = instance => instance.spec.key.instance_id;

@@ -1,8 +1,8 @@
-// Values as people read them.
+// Formats values for display.
 
 const UNITS = [['d', 86_400_000], ['h', 3_600_000], ['m', 60_000], ['s', 1_000]];
 
-/** The two largest units of a duration: 3h 12m. */
+/** Formats a duration with its two largest units, such as "3h 12m". */
 export function duration(millis) {
   const whole = Math.max(0, millis);
   const first = UNITS.findIndex(([, size]) => whole >= size);
@@ -16,13 +16,30 @@ export function duration(millis) {
   return rest > 0 ? `${text} ${rest}${next[0]}` : text;
 }
 
-/** EFFECTIVE_STATUS_OUT_OF_SERVICE is OUT OF SERVICE. */
-export function name(value, prefix) {
+/** Formats an enum value without its prefix: EFFECTIVE_STATUS_OUT_OF_SERVICE becomes "OUT OF SERVICE". */
+export function enumName(value, prefix) {
   return (value ?? '').replace(prefix, '').replaceAll('_', ' ');
 }
 
-export const status = value => name(value, 'EFFECTIVE_STATUS_');
-export const reason = value => name(value, 'CHANGE_REASON_').toLowerCase();
+export const status = value => enumName(value, 'EFFECTIVE_STATUS_');
+
+/** The display text of each change reason. */
+export const REASONS = {
+  REGISTERED: 'registered',
+  REPLACED: 're-registered',
+  UPDATED: 'updated',
+  LAPSED: 'lease expired',
+  RECOVERED: 'lease recovered',
+  DEREGISTERED: 'deregistered',
+  EXPIRED: 'removed automatically',
+  OVERRIDDEN: 'override changed',
+  HELD: 'self-preservation',
+};
+
+export function reason(value) {
+  const key = enumName(value, 'CHANGE_REASON_');
+  return REASONS[key] ?? key.toLowerCase();
+}
 
 export function number(value) {
   return Number(value).toLocaleString('en-US');
@@ -32,8 +49,8 @@ export function time(date) {
   return date.toLocaleTimeString('en-GB');
 }
 
-/** The time; of another day, the day as well. */
-export function moment(date) {
+/** Formats the time of day, and also the date if it is not today. */
+export function dateTime(date) {
   const isToday = date.toDateString() === new Date().toDateString();
   return isToday ? time(date) : `${date.toLocaleDateString('en-GB', {day: 'numeric', month: 'short'})} ${time(date)}`;
 }
@@ -42,11 +59,11 @@ export function plural(count, noun) {
   return `${number(count)} ${noun}${Number(count) === 1 ? '' : 's'}`;
 }
 
-/** True for an address that a browser may be led to. */
+/** Returns true if the URI is safe to use as a link. */
 export function isWebAddress(uri) {
   try {
     return ['http:', 'https:'].includes(new URL(uri).protocol);
-  } catch (malformed) {
+  } catch {
     return false;
   }
 }

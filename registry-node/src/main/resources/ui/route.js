@@ -1,40 +1,41 @@
-// Addresses within the page: #/services/default/payments/p1, and #/events/default?service=payments.
+// Parses and builds the URL fragments of the UI, such as #/services/default/payments/p1 and #/events/default?service=payments.
 
-/** What an address means; page "nowhere" when it means nothing. */
-export function route(hash) {
-  const [path, ...rest] = hash.split('?');
-  return {...pageOf(path), given: Object.fromEntries(new URLSearchParams(rest.join('?')))};
+const TOP_LEVEL_PAGES = ['cluster', 'services', 'hosts', 'search', 'overrides', 'events', 'tokens'];
+
+/** Parses a URL fragment. The page is "notFound" if the fragment is invalid. */
+export function parseRoute(hash) {
+  const [path, ...query] = hash.split('?');
+  const params = Object.fromEntries(new URLSearchParams(query.join('?')));
+  const route = {...parsePath(path), params};
+  return route.page === 'hosts' && params.host ? {...route, page: 'host', host: params.host} : route;
 }
 
-function pageOf(hash) {
-  let parts;
+function parsePath(path) {
+  let segments;
   try {
-    parts = hash.replace(/^#?\/?/, '').split('/').filter(each => each !== '').map(decodeURIComponent);
-  } catch (malformed) {
-    return {page: 'nowhere', namespace: 'default'};
+    segments = path.replace(/^#?\/?/, '').split('/').filter(each => each !== '').map(decodeURIComponent);
+  } catch {
+    return {page: 'notFound', namespace: 'default'};
   }
-  const [page = 'cluster', namespace = 'default', service, instanceId, ...more] = parts;
-  if (more.length > 0) {
-    return {page: 'nowhere', namespace};
+  const [page = 'cluster', namespace = 'default', service, instanceId, ...rest] = segments;
+  if (page === 'services' && service !== undefined && rest.length === 0) {
+    return {page: instanceId === undefined ? 'service' : 'instance', namespace, service, instanceId};
   }
-  if (page === 'services' && instanceId !== undefined) {
-    return {page: 'instance', namespace, service, instanceId};
-  }
-  if (page === 'services' && service !== undefined) {
-    return {page: 'service', namespace, service};
-  }
-  if (['cluster', 'services', 'overrides', 'events'].includes(page) && service === undefined) {
-    return {page, namespace};
-  }
-  return {page: 'nowhere', namespace};
+  return {page: TOP_LEVEL_PAGES.includes(page) && service === undefined ? page : 'notFound', namespace};
 }
 
-/** The address of a page. */
-export function to(...parts) {
-  return `#/${parts.map(encodeURIComponent).join('/')}`;
+/** Returns the URL fragment for the given path segments. */
+export function to(...segments) {
+  return `#/${segments.map(encodeURIComponent).join('/')}`;
 }
 
-/** The same, with what the page is to begin with. */
-export function toWith(given, ...parts) {
-  return `${to(...parts)}?${new URLSearchParams(given)}`;
+/** Returns the URL fragment for the given query parameters and path segments. */
+export function toWith(params, ...segments) {
+  return `${to(...segments)}?${new URLSearchParams(params)}`;
+}
+
+/** Returns the current URL fragment with its query parameters replaced. */
+export function currentWith(params) {
+  const query = String(new URLSearchParams(params));
+  return (location.hash.split('?')[0] || '#/') + (query === '' ? '' : `?${query}`);
 }

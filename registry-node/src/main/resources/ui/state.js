@@ -1,102 +1,102 @@
-// All that the page knows, in one place; what changes it calls changed(), and the page is drawn once in the next frame.
+// The state of the UI. Code that modifies it calls changed(), and the page is rendered once in the next animation frame.
 
-export const ROWS = 200;
+/** Number of rows that a table shows at first, and that "Show more" adds. */
+export const PAGE_ROWS = 200;
 
-const NO_FILTER = {services: '', trouble: false, instances: '', status: '', service: '', instance: '', reason: '', within: ''};
+const EMPTY_FILTER = {text: '', unhealthy: false, expanded: false, status: '', service: '', instance: '', reason: '', within: ''};
 
 export const state = {
-  route: {page: 'cluster', namespace: 'default'},
-  /** phase: connecting, live, reconnecting or refused; since: when the data became stale; alone: no node answers. */
-  live: {phase: 'connecting', base: location.origin, node: '', revision: null, since: null, why: '', ageMillis: 0, alone: false},
-  /** The last answer of WhoAmI; undefined until the first, null when there is none to be had. */
+  route: {page: 'cluster', namespace: 'default', params: {}},
+  /** The watch connection. `phase` is connecting, live, reconnecting or denied. `since` is the time at which it was lost. */
+  connection: {phase: 'connecting', origin: location.origin, node: '', revision: null, since: null, error: '', allUnreachable: false},
+  /** The age of its data that the connected node last reported, and when the report arrived. Null before the first report. */
+  freshness: null,
+  /** The last WhoAmI response. Undefined before the first request completes, and null if it failed. */
   caller: undefined,
-  /** The problem of a caller who may not even see the members. */
-  refusal: null,
-  /** {error} while somebody is at the field for a token. */
+  /** The error that the node returned if the user may not even list the members, and so must sign in. */
+  authError: null,
+  /** {error} while the sign-in form is open. */
   signIn: null,
-  /** What matches in the namespace that is watched; null until the first snapshot is complete. */
+  /** The watched instances. Null until the first snapshot is complete. */
   catalog: null,
-  /** What the nodes remember, the newest first; null until it is there. */
-  past: null,
-  pastError: '',
-  /** The last answer of ListMembers. */
+  /** The rows of the events page, newest first. Null until they are loaded. */
+  history: null,
+  historyError: '',
+  /** The last ListMembers response. */
   members: null,
   membersError: '',
-  /** The last answers of ListNamespaces and ListOverrides. */
-  namespaces: null,
-  overrides: null,
-  overridesError: '',
-  /** Remaining leases of the service that is looked at. */
+  /** The polled resources by name, each as {path, value, error}. */
+  resources: {},
+  /** The remaining lease times of the displayed service. */
   leases: {service: '', byId: new Map(), error: ''},
-  /** Registry time as last heard, and when; it stands still while nobody leads. */
-  clock: {millis: 0, at: 0, runs: false},
-  filter: NO_FILTER,
-  /** By what each table is sorted: {column, down}. */
+  /** The last known registry time, and when it was received. Registry time pauses while there is no leader. */
+  clock: {millis: 0, receivedAt: 0, running: false},
+  /** The revision of the last write from this page. */
+  writtenRevision: 0,
+  /** A token that was just created, as {name, text}. It is displayed once and never stored. */
+  newToken: null,
+  filter: EMPTY_FILTER,
+  /** The sort order of each table, as {column, descending}. */
   sort: {},
-  rows: ROWS,
+  rows: PAGE_ROWS,
   dialog: null,
-  notice: '',
+  toast: '',
   theme: document.documentElement.dataset.theme,
+  /** The owner of the last status override, which is the default for the next one. */
   owner: '',
 };
 
-let draw = () => {};
+let renderPage = () => {};
 let scheduled = false;
 
-/** Sets who draws. */
-export function onChange(how) {
-  draw = how;
+/** Sets the function that renders the page. */
+export function onChange(listener) {
+  renderPage = listener;
 }
 
-/** Something in the state has changed. */
+/** Schedules rendering after a change of the state. */
 export function changed() {
   if (!scheduled) {
     scheduled = true;
     requestAnimationFrame(() => {
       scheduled = false;
-      draw();
+      renderPage();
     });
   }
 }
 
-/** Forgets what is of another namespace. */
-export function forgetNamespace() {
-  state.catalog = null;
-  state.past = null;
-  state.overrides = null;
-  state.leases = {service: '', byId: new Map(), error: ''};
+/** Returns a polled resource as {path, value, error}. `value` is null until it has been loaded. */
+export function resource(name) {
+  return state.resources[name] ?? {path: null, value: null, error: ''};
 }
 
-/** Forgets what another caller was told, but for the members: they say whom to ask next. */
-export function forgetCaller() {
-  forgetNamespace();
-  Object.assign(state, {caller: undefined, refusal: null, signIn: null, namespaces: null, membersError: '', overridesError: '', pastError: '', notice: ''});
-  state.live = {...state.live, phase: 'connecting', why: ''};
+/** Clears the state that belongs to the previous page, and applies the filter in the URL of the current one. */
+export function resetPage() {
+  const {service = '', instance = '', q: text = ''} = state.route.params;
+  Object.assign(state, {filter: {...EMPTY_FILTER, service, instance, text}, rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null});
+  state.resources = {namespaces: state.resources.namespaces};
 }
 
-/** Forgets what narrowed the lists of another page down; some of it may be in the address of this one. */
-export function resetFilter(given) {
-  state.filter = {...NO_FILTER, ...given};
-  state.rows = ROWS;
+/** Clears all data that was loaded with the previous token. The members are kept, because failover needs their addresses. */
+export function resetCaller() {
+  Object.assign(state, {caller: undefined, authError: null, signIn: null, catalog: null, history: null, resources: {}, newToken: null});
+  Object.assign(state, {membersError: '', historyError: '', toast: '', leases: {service: '', byId: new Map(), error: ''}});
+  state.connection = {...state.connection, phase: 'connecting', error: ''};
 }
 
-/** Takes the time from the header of an answer. */
-export function hearTime(header) {
-  state.clock = {
-    millis: Number(header.registry_time_millis),
-    at: performance.now(),
-    runs: header.leader_id !== '',
-  };
+/** Updates the registry time from a response header. */
+export function syncClock(header) {
+  state.clock = {millis: Number(header.registry_time_millis), receivedAt: performance.now(), running: header.leader_id !== ''};
 }
 
-/** Registry time now, as well as it is known. */
+/** Returns an estimate of the current registry time. */
 export function registryNow() {
-  const {millis, at, runs} = state.clock;
-  return runs ? millis + Math.min(performance.now() - at, 15_000) : millis;
+  const {millis, receivedAt, running} = state.clock;
+  return running ? millis + Math.min(performance.now() - receivedAt, 15_000) : millis;
 }
 
-/** Where a member's pages are. This page may have come through a proxy, so its own scheme counts only where nodes take both. */
-export function baseOf(member) {
+/** Returns the origin of a member. A proxy may have changed the scheme of this page, so it is used only if the nodes accept both. */
+export function originOf(member) {
   const modes = (state.members?.members ?? []).filter(each => each.status).map(each => each.status.tls?.mode ?? 'TLS_MODE_OFF');
   const secure = location.protocol === 'https:' ? modes.some(mode => mode !== 'TLS_MODE_OFF') : modes.every(mode => mode === 'TLS_MODE_REQUIRED');
   return `${secure ? 'https' : 'http'}://${member.http_address}`;

@@ -1,2 +1,2 @@
-// Runs before the first paint, so that nobody is dazzled.
+// Applies the saved theme before the first paint, to avoid a flash of the wrong colors.
 document.documentElement.dataset.theme = localStorage.getItem('theme') ?? 'auto';

@@ -1,17 +1,17 @@
-// The token of whoever has signed in. It stays in this tab; it is no cookie, so no other site can make the browser send it.
+// Stores the user's token for this tab. It is not a cookie, so another site cannot make the browser send it.
 
 const KEY = 'token';
 
-/** Half of what a node takes of all headers together. */
+/** Half of a node's limit on the total size of request headers. */
 export const MAX_TOKEN_LENGTH = 8_192;
 
-/** Null when nobody has signed in. */
+/** Returns the stored token, or null if the user has not signed in. */
 export function token() {
   return sessionStorage.getItem(KEY);
 }
 
-/** Keeps another token, or none. */
-export function keepToken(next) {
+/** Stores a token, or removes the stored token if `next` is null. */
+export function storeToken(next) {
   if (next === null) {
     sessionStorage.removeItem(KEY);
   } else {
@@ -19,15 +19,15 @@ export function keepToken(next) {
   }
 }
 
-/** The header for a node. What was entrusted to an encrypted page never leaves it in plaintext. */
-export function authorization(base) {
-  const isDowngrade = location.protocol === 'https:' && !base.startsWith('https:');
+/** Returns the Authorization header for a node. A page that was loaded over HTTPS never sends the token in plaintext. */
+export function authorization(origin) {
+  const isDowngrade = location.protocol === 'https:' && !origin.startsWith('https:');
   return token() === null || isDowngrade ? {} : {authorization: `Bearer ${token()}`};
 }
 
-/** The token in what was pasted or read from a file; null when that is something else, which is then sent nowhere. */
-export function tokenIn(text) {
-  // Tokens are ASCII (RFC 6750): UTF-16 that was read as UTF-8 only adds zeros, and two bad bytes for its mark.
+/** Extracts the token from pasted text or from the content of a file. Returns null if the text is not a token. */
+export function parseToken(text) {
+  // Tokens are ASCII (RFC 6750), so a UTF-16 file read as UTF-8 only gains NUL bytes and an invalid byte order mark.
   const found = /^(?:authorization:\s*)?(?:bearer\s+)?(["']?)([\w.~+/-]+=*)\1$/i.exec(text.replace(/[\0\ufffd]/g, '').trim());
   return found !== null && found[2].length <= MAX_TOKEN_LENGTH ? found[2] : null;
 }

@@ -1,28 +1,28 @@
-// Signing in and out, and what stands where the caller may not look.
-import {follow} from '../live.js';
-import {hurry} from '../polls.js';
-import {callerName, isClosed, lack, limitsOf} from '../rights.js';
-import {changed, forgetCaller, state} from '../state.js';
-import {el} from '../tags.js';
-import {MAX_TOKEN_LENGTH, keepToken, token, tokenIn} from '../token.js';
+// The sign-in form, and the notices that explain missing permissions.
+import {el} from '../dom.js';
+import {allowedServices, callerName, isEnforced, mayDiscover, missingPermission, rulesWith} from '../permissions.js';
+import {refresh} from '../polling.js';
+import {changed, resetCaller, state} from '../state.js';
+import {MAX_TOKEN_LENGTH, parseToken, storeToken, token} from '../token.js';
+import {watchRoute} from '../watch.js';
+import {field} from './components.js';
 
-/** Whether the field for a token stands in place of the page. */
+/** Returns true if the sign-in form replaces the page. */
 export function isSigningIn() {
-  return state.refusal !== null || state.signIn !== null;
+  return state.authError !== null || state.signIn !== null;
 }
 
 export function signInPage() {
-  const error = state.signIn?.error || (token() !== null && state.refusal?.text);
+  const error = state.signIn?.error || (token() !== null && state.authError?.text);
   return el.form({key: 'sign-in', class: 'card sign-in', onSubmit: submit},
       el.h1({tabindex: -1}, 'Sign in'),
-      el.p({class: 'dim'}, 'This registry asks who you are. Your token stays in this tab until you close it or sign out.'),
-      isSecureContext ? null : el.p({class: 'notice warn'}, 'This page came without TLS: others on the network can read the token.'),
+      el.p({class: 'dim'}, 'Enter an access token. It is stored in this tab until you close the tab or sign out.'),
+      isSecureContext ? null : el.p({class: 'notice warn'}, 'This connection does not use TLS, so others on the network can read the token.'),
       error ? el.p({class: 'notice bad', role: 'alert'}, error) : null,
-      el.label({class: 'field'}, el.span({class: 'label'}, 'Token'),
-          el.input({name: 'token', type: 'password', placeholder: 'reg_…', autocomplete: 'off', ref: focus})),
-      el.label({class: 'field'}, el.span({class: 'label'}, 'Or its file'), el.input({type: 'file', onChange: choose})),
+      field('Token', el.input({name: 'token', type: 'password', placeholder: 'reg_…', autocomplete: 'off', ref: focus})),
+      field('Or load it from a file', el.input({type: 'file', onChange: readFile})),
       el.p({class: 'buttons'},
-          state.refusal === null ? el.button({type: 'button', onClick: () => show(null)}, 'Cancel') : null,
+          state.authError === null ? el.button({type: 'button', onClick: () => setSignIn(null)}, 'Cancel') : null,
           el.button({type: 'submit', class: 'primary'}, 'Sign in')));
 }
 
@@ -36,58 +36,71 @@ function submit(event) {
   event.target.reset();
 }
 
-async function choose({target: input}) {
+async function readFile({target: input}) {
   const [file] = input.files;
   if (file) {
     signIn(await file.slice(0, 4 * MAX_TOKEN_LENGTH).text().catch(() => ''));
-    input.value = ''; // or the same file could not be chosen again
+    input.value = ''; // allows selecting the same file again
   }
 }
 
 function signIn(text) {
-  const given = tokenIn(text);
-  if (given === null) {
-    show({error: 'That is no token. A token is one word: reg_NAME_SECRET, or a JWT.'});
+  const parsed = parseToken(text);
+  if (parsed === null) {
+    setSignIn({error: 'Invalid token format. Expected reg_NAME_SECRET or a JWT.'});
   } else {
-    become(given);
+    switchToken(parsed);
   }
 }
 
-function show(signIn) {
-  state.signIn = signIn;
+function setSignIn(form) {
+  state.signIn = form;
   changed();
 }
 
-/** Without a reload: the node that the page came from may be gone. */
-function become(next) {
-  keepToken(next);
-  forgetCaller();
-  follow(state.route.namespace, hurry);
-  hurry();
+/** Reloads all data with another token. The page itself is not reloaded, because the node that served it may be down. */
+function switchToken(next) {
+  storeToken(next);
+  resetCaller();
+  watchRoute(refresh);
+  refresh();
   changed();
 }
 
-/** For the bar at the top; nothing where nobody is asked. */
-export function whoAmI() {
+export function signInButton() {
+  return el.button({type: 'button', onClick: () => setSignIn({error: ''})}, 'Sign in');
+}
+
+/** Returns the user's name and the sign-in or sign-out button, or null if there is no token and access control is not enforced. */
+export function userMenu() {
   if (token() !== null) {
     return el.p({class: 'caller'}, state.caller ? el.span({class: 'mono', title: callerName()}, callerName()) : null,
-        el.button({type: 'button', onClick: () => become(null)}, state.refusal === null ? 'Sign out' : 'Forget the token'));
+        el.button({type: 'button', onClick: () => switchToken(null)}, state.authError === null ? 'Sign out' : 'Clear token'));
   }
-  return isClosed() && !isSigningIn()
-      ? el.p({class: 'caller'}, el.span({class: 'mono'}, callerName()), el.button({type: 'button', onClick: () => show({error: ''})}, 'Sign in'))
+  return isEnforced() && !isSigningIn() ? el.p({class: 'caller'}, el.span({class: 'mono'}, callerName()), signInButton()) : null;
+}
+
+/** Returns a notice if the user lacks a permission on a service or in the current namespace, and otherwise null. */
+export function deniedNotice(verb, service) {
+  const missing = missingPermission(verb, service);
+  return missing === '' ? null : el.p({class: 'notice info denied'}, `Access denied: ${missing}.`);
+}
+
+/** Returns a note if the user has a permission on only some services of the current namespace, and otherwise null. */
+export function partialNote(verb) {
+  const patterns = allowedServices(verb);
+  return patterns?.length > 0
+      ? el.p({class: 'dim note'}, `Filtered by permissions: in this namespace, ${callerName()} has ${verb} only on ${patterns.join(', ')}.`)
       : null;
 }
 
-/** What stands in place of a service, or of all in the namespace, for want of a right; null when the caller has it. */
-export function denied(verb, service) {
-  const missing = lack(verb, service);
-  return missing === '' ? null : el.p({class: 'notice info denied'}, `Not allowed: ${missing}.`);
-}
-
-/** Says that a list has some services alone; null when it has all, or none. */
-export function partly(verb) {
-  const limits = limitsOf(verb);
-  return limits?.length > 0
-      ? el.p({class: 'dim note'}, `Other services are left out: in this namespace ${callerName()} has ${verb} on ${limits.join(', ')} alone.`)
-      : null;
+/** Renders a list that covers all namespaces, with a note if permissions filter it, or only a notice if they exclude everything. */
+export function acrossNamespaces(toView) {
+  if (!mayDiscover()) {
+    return el.p({class: 'notice info denied'}, `Access denied: ${callerName()} lacks DISCOVER on all services.`);
+  }
+  const scopes = [...new Set(rulesWith('DISCOVER').map(rule => `${rule.namespace || 'default'}/${rule.service}`))].sort();
+  return [toView(), isEnforced() && !scopes.includes('*/*')
+      ? el.p({class: 'dim note'}, `Filtered by permissions: ${callerName()} has DISCOVER only on ${scopes.join(', ')}.`)
+      : null];
 }

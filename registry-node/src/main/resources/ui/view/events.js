@@ -1,62 +1,59 @@
-// What has happened: to instances, as the nodes keep it for watches, and to the cluster, as each node has seen it.
-import {moment, number, plural, reason} from '../format.js';
-import {PAST_ROWS} from '../past.js';
+// The events page: recent instance changes and cluster events.
+import {el} from '../dom.js';
+import {REASONS, dateTime, number, reason} from '../format.js';
+import {MAX_EVENTS} from '../history.js';
 import {to} from '../route.js';
-import {ROWS, changed, state} from '../state.js';
-import {el} from '../tags.js';
-import {denied, partly} from './access.js';
-import {badge, empty, filterChoice, filterField, howToRegister, instanceLink, matches, namespaceField, statusChip, table} from './parts.js';
+import {PAGE_ROWS, changed, state} from '../state.js';
+import {deniedNotice, partialNote} from './access.js';
+import {badge, empty, filterField, filterSelect, instanceLink, matches, namespaceField, registrationHint, statusChip, table} from './components.js';
 
-const REASONS = [['', 'anything'], ['cluster', 'nodes, leaders and holds'], ['REGISTERED', 'registered'], ['REPLACED', 'replaced'],
-  ['UPDATED', 'updated'], ['LAPSED', 'lapsed'], ['RECOVERED', 'recovered'], ['DEREGISTERED', 'deregistered'], ['EXPIRED', 'expired'],
-  ['OVERRIDDEN', 'overridden'], ['HELD', 'held']];
-const TIMES = [['', 'as far back as is kept'], [900_000, 'the last 15 minutes'], [3_600_000, 'the last hour'], [21_600_000, 'the last 6 hours'],
-  [86_400_000, 'the last day']];
+const TYPES = [['', 'all events'], ['cluster', 'cluster events'], ...Object.entries(REASONS)];
+const TIME_RANGES = [['', 'all retained'], [900_000, 'last 15 minutes'], [3_600_000, 'last hour'], [21_600_000, 'last 6 hours'], [86_400_000, 'last 24 hours']];
 
-/** [what happened, tone, sign] */
+/** The [text, tone, icon] of each kind of cluster event. */
 const KINDS = {
   NODE_STARTED: ['started', 'info', '◔'],
-  NODE_LOST: ['was lost: it does not answer', 'bad', '✕'],
-  NODE_BACK: ['is back', 'good', '●'],
-  LEADER_ELECTED: ['leads', 'accent', '★'],
-  LEADER_LOST: ['leads no more: there was no leader', 'bad', '✕'],
-  HOLD_BEGAN: ['is held by the storm governor', 'warn', '▲'],
-  HOLD_ENDED: ['is not held any more', 'good', '●'],
+  NODE_LOST: ['became unreachable', 'bad', '✕'],
+  NODE_BACK: ['is reachable again', 'good', '●'],
+  LEADER_ELECTED: ['was elected leader', 'accent', '★'],
+  LEADER_LOST: ['lost leadership', 'bad', '✕'],
+  HOLD_BEGAN: ['entered self-preservation', 'warn', '▲'],
+  HOLD_ENDED: ['left self-preservation', 'good', '●'],
 };
 
 export function eventsPage() {
-  const rows = (state.past?.rows ?? []).filter(isShown);
+  const rows = (state.history?.rows ?? []).filter(isShown);
   return el.section(null,
       el.header({class: 'page'}, el.h1({tabindex: -1}, 'Events')),
-      el.div({class: 'tools'}, namespaceField(), filterField('service', 'Service', 'part of a name'), filterField('instance', 'Instance', 'part of an id'),
-          filterChoice('reason', 'What', REASONS), filterChoice('within', 'When', TIMES)),
-      state.pastError ? el.p({class: 'notice warn'}, `The changes cannot be read now: ${state.pastError}`) : null,
-      denied('DISCOVER'),
+      el.div({class: 'tools'}, namespaceField(), filterField('service', 'Service', 'Name contains…'), filterField('instance', 'Instance', 'ID contains…'),
+          filterSelect('reason', 'Type', TYPES), filterSelect('within', 'Time range', TIME_RANGES)),
+      state.historyError ? el.p({class: 'notice warn'}, `Failed to load events: ${state.historyError}`) : null,
+      deniedNotice('DISCOVER'),
       list(rows),
-      partly('DISCOVER'),
-      state.past?.more ? more() : null,
-      state.past === null ? null : el.p({class: 'dim note'}, whence(state.past)));
+      partialNote('DISCOVER'),
+      state.history?.more ? more() : null,
+      state.history === null ? null : el.p({class: 'dim note'}, sourceNote(state.history)));
 }
 
 function list(rows) {
-  if (state.past === null) {
-    return empty('Asking what has happened…');
+  if (state.history === null) {
+    return empty('Loading events…');
   }
   if (rows.length > 0) {
-    return table([{text: 'Time'}, 'What', 'Status', 'Why', {text: 'Revision', class: 'right'}], rows.map(row), {label: 'Events'});
+    return table([{text: 'Time'}, 'Subject', 'Status', 'Details', {text: 'Revision', class: 'right'}], rows.map(row), {label: 'Events'});
   }
-  const {service, instance, reason: why, within} = state.filter;
-  return service || instance || why || within ? empty('Nothing matches.') : empty(el.p(null, 'Nothing has happened yet.'), howToRegister());
+  const {service, instance, reason: type, within} = state.filter;
+  return service || instance || type || within ? empty('No events match the filter.') : empty(el.p(null, 'No events yet.'), registrationHint());
 }
 
-/** What the node has not chosen already: it knows nothing of what others have seen. */
+/** Applies the filter to cluster events. Instance changes are already filtered by the node. */
 function isShown({event, at}) {
   if (!event) {
     return true;
   }
-  const {service, instance, reason: why, within} = state.filter;
+  const {service, instance, reason: type, within} = state.filter;
   const [namespace, held] = event.held_service === '' ? [state.route.namespace, ''] : event.held_service.split('/');
-  return (why === '' || why === 'cluster' || (why === 'HELD' && held !== ''))
+  return (type === '' || type === 'cluster' || (type === 'HELD' && held !== ''))
       && namespace === state.route.namespace
       && (service.trim() === '' || (held !== '' && matches(service, held)))
       && instance.trim() === ''
@@ -64,7 +61,7 @@ function isShown({event, at}) {
 }
 
 function row({change, event, at, atMost}) {
-  const when = el.td({class: 'number dim', title: atMost ? 'at the latest: no node has seen when' : undefined}, atMost ? '≤ ' : '', moment(new Date(at)));
+  const when = el.td({class: 'number dim', title: atMost ? 'The exact time is unknown. The change happened at or before this time.' : undefined}, atMost ? '≤ ' : '', dateTime(new Date(at)));
   return event ? clusterRow(when, event) : changeRow(when, change);
 }
 
@@ -75,49 +72,49 @@ function changeRow(when, change) {
       el.th({scope: 'row', class: 'clip wide', title: `${service} / ${id}`},
           el.a({href: to('services', namespace, service)}, service), el.span({class: 'dim'}, ' / '), instanceLink(change.key)),
       el.td(null, transition(change)),
-      el.td(null, change.reason === 'CHANGE_REASON_HELD' && !change.held ? 'hold ended' : reason(change.reason)),
+      el.td(null, change.reason === 'CHANGE_REASON_HELD' && !change.held ? 'self-preservation ended' : reason(change.reason)),
       el.td({class: 'number right dim minor'}, number(change.revision)));
 }
 
 function clusterRow(when, event) {
-  const [text, tone, sign] = KINDS[event.kind.replace('CLUSTER_EVENT_KIND_', '')] ?? [event.kind, 'quiet', '·'];
+  const [text, tone, icon] = KINDS[event.kind.replace('CLUSTER_EVENT_KIND_', '')] ?? [event.kind, 'quiet', '·'];
   const [namespace, service] = event.held_service.split('/');
-  return el.tr({key: `${event.kind} ${event.node_id} ${event.held_service} ${event.at}`, class: 'of-cluster'},
+  return el.tr({key: `${event.kind} ${event.node_id} ${event.held_service} ${event.at}`},
       when,
-      el.th({scope: 'row'}, el.span({class: `mark ${tone}-text`, 'aria-hidden': 'true'}, sign),
+      el.th({scope: 'row'}, el.span({class: `mark ${tone}-text`, 'aria-hidden': 'true'}, icon),
           event.held_service ? el.a({href: to('services', namespace, service)}, service) : `Node ${event.node_id}`, ' ', text),
       el.td(null),
-      el.td({class: 'dim'}, event.term === '0' ? '' : `term ${event.term}, `, `seen by ${event.by.join(', ')}`),
+      el.td({class: 'dim'}, event.term === '0' ? '' : `term ${event.term}, `, `observed by ${event.by.join(', ')}`),
       el.td(null));
 }
 
 function transition({previous_status: before, status: after}) {
-  const was = isGiven(before) ? statusChip(before) : null;
-  const is = isGiven(after) ? statusChip(after) : badge('gone');
-  return was && before === after ? is : el.span({class: 'chips'}, was, was ? el.span({'aria-label': 'to', class: 'dim'}, '→') : null, is);
+  const from = isSet(before) ? statusChip(before) : null;
+  const current = isSet(after) ? statusChip(after) : badge('removed');
+  return from && before === after ? current : el.span({class: 'chips'}, from, from ? el.span({'aria-label': 'to', class: 'dim'}, '→') : null, current);
 }
 
-function isGiven(status) {
+function isSet(status) {
   return Boolean(status) && status !== 'EFFECTIVE_STATUS_UNSPECIFIED';
 }
 
 function more() {
-  return el.p({class: 'more'}, state.rows >= PAST_ROWS
-      ? el.span({class: 'dim'}, `These are the last ${number(PAST_ROWS)}. Choose a service, an instance or a reason to see older ones.`)
+  return el.p({class: 'more'}, state.rows >= MAX_EVENTS
+      ? el.span({class: 'dim'}, `Showing the latest ${number(MAX_EVENTS)} changes. Filter by service, instance or type to see older ones.`)
       : el.button({
         type: 'button',
         onClick: () => {
-          state.rows = Math.min(PAST_ROWS, state.rows + 2 * ROWS);
+          state.rows = Math.min(MAX_EVENTS, state.rows + 2 * PAGE_ROWS);
           changed();
         },
-      }, 'Show older ones'));
+      }, 'Show older events'));
 }
 
-/** Where all this is from, and where it ends. */
-function whence({node, oldest, nodes}) {
-  const seen = nodes.map(each => `${each.node} since ${moment(new Date(each.since))}`).join(', ');
+/** Describes which nodes supplied the events, and how far back they reach. */
+function sourceNote({node, oldest, nodes}) {
+  const sources = nodes.map(each => `${each.node} since ${dateTime(new Date(each.since))}`).join(', ');
   return [
-    node ? `Changes are those that ${node} keeps in memory, from revision ${number(oldest)} on. ` : '',
-    seen ? `Nodes, leaders and holds are what ${plural(nodes.length, 'node')} saw after starting, in memory as well: ${seen}.` : '',
+    node ? `Instance changes come from the memory of ${node}, starting at revision ${number(oldest)}. ` : '',
+    sources ? `Cluster events come from the memory of each node: ${sources}.` : '',
   ];
 }

@@ -1,25 +1,25 @@
-// All of one instance.
-import {duration, isWebAddress, name, number, status} from '../format.js';
+// The page of one instance: its status, lease, endpoints, health checks and metadata.
+import {el} from '../dom.js';
+import {duration, enumName, number, status} from '../format.js';
 import {to, toWith} from '../route.js';
 import {registryNow, state} from '../state.js';
-import {el} from '../tags.js';
-import {denied} from './access.js';
-import {ago, badge, chip, empty, endpointText, leaseLeft, sinceAndWhy, statusChip, table} from './parts.js';
+import {deniedNotice} from './access.js';
+import {ago, badge, chip, empty, endpointText, lastChange, leaseRemaining, selfPreservationBadge, statusChip, table} from './components.js';
 import {overrideButtons} from './service.js';
 
 export function instancePage() {
   const {namespace, service, instanceId} = state.route;
   const instance = state.catalog?.get(service, instanceId);
   return el.section(null,
-      el.nav({class: 'crumbs', 'aria-label': 'Where this is'}, el.a({href: to('services', namespace)}, 'Services'), ' / ',
+      el.nav({class: 'crumbs', 'aria-label': 'Breadcrumb'}, el.a({href: to('services', namespace)}, 'Services'), ' / ',
           el.span({class: 'dim'}, namespace), ' / ', el.a({href: to('services', namespace, service)}, service)),
       el.header({class: 'page'}, el.h1({tabindex: -1, class: 'mono'}, instanceId), instance ? statusChip(instance.status) : null,
-          instance?.held ? badge('held', 'warn') : null,
+          instance?.held ? selfPreservationBadge() : null,
           instance ? el.span({class: 'actions end'},
-              el.a({class: 'button', href: toWith({service, instance: instanceId}, 'events', namespace)}, 'Its events'), overrideButtons(instance)) : null),
-      instance ? details(instance) : denied('DISCOVER', service) ?? empty(state.catalog === null
-          ? 'Waiting for the first snapshot…'
-          : ['It is not registered. ', el.a({href: toWith({service, instance: instanceId}, 'events', namespace)}, 'What has happened?')]));
+              el.a({class: 'button', href: toWith({service, instance: instanceId}, 'events', namespace)}, 'View events'), overrideButtons(instance)) : null),
+      instance ? details(instance) : deniedNotice('DISCOVER', service) ?? empty(state.catalog === null
+          ? 'Loading the instance…'
+          : ['This instance is not registered. ', el.a({href: toWith({service, instance: instanceId}, 'events', namespace)}, 'View events')]));
 }
 
 function details(instance) {
@@ -27,26 +27,26 @@ function details(instance) {
   return [
     instance.override ? override(instance.override) : null,
     el.div({class: 'cards'},
-        card('State', facts([
-          ['Reported', name(spec.status, 'REPORTED_STATUS_')],
+        card('Status', facts([
+          ['Reported status', enumName(spec.status, 'REPORTED_STATUS_')],
           ['Healthy', instance.healthy ? 'yes' : 'no'],
-          ['Last change', sinceAndWhy(instance)],
-          ['At revision', number(instance.modified_revision)],
+          ['Last change', lastChange(instance)],
+          ['Revision', number(instance.modified_revision)],
           ['Zone', spec.zone || '–'],
           ['Weight', number(spec.weight)],
         ])),
         card('Lease', facts([
-          ['Left', leaseLeft(instance)],
-          ['Lapses after', spec.lease.no_ttl ? 'never: no heartbeats are expected' : `${duration(Number(spec.lease.ttl_millis))} of silence`],
-          ['Is removed', spec.lease.never_remove ? 'never' : `${duration(Number(spec.lease.remove_after_millis ?? 0))} after the lapse`],
-          ['Lapses so far', number(instance.lapses)],
-          ['Lease id', instance.lease_id],
+          ['Remaining', leaseRemaining(instance)],
+          ['TTL', spec.lease.no_ttl ? 'none (no heartbeats required)' : duration(Number(spec.lease.ttl_millis))],
+          ['Removal', spec.lease.never_remove ? 'never' : `${duration(Number(spec.lease.remove_after_millis ?? 0))} after expiry`],
+          ['Times expired', number(instance.lapses)],
+          ['Lease ID', instance.lease_id],
           ['Registered', [ago(instance.registered_at_millis), el.span({class: 'dim'}, ` at revision ${number(instance.registered_revision)}`)]],
         ])),
         card('Endpoints', spec.endpoints.length === 0 ? none() : el.ul({class: 'plain'}, spec.endpoints.map(each =>
-            el.li(null, each.name ? badge(each.name) : null, endpointText(each, isWebAddress(each.uri)))))),
+            el.li(null, each.name ? badge(each.name) : null, endpointText(each.uri))))),
         card('Tags', spec.tags.length === 0 ? none() : el.p({class: 'tags'}, spec.tags.map(tag => badge(tag))))),
-    el.h2(null, 'Checks'),
+    el.h2(null, 'Health checks'),
     checks(spec.checks),
     el.h2(null, 'Metadata'),
     metadata(Object.entries(spec.metadata)),
@@ -54,18 +54,18 @@ function details(instance) {
 }
 
 function checks(all) {
-  return all.length === 0 ? none() : table(['Check', 'Result', 'Changed', 'Output', 'Run by'], all.map(check => el.tr({key: check.name},
+  return all.length === 0 ? none() : table(['Check', 'Status', 'Changed', 'Output', 'Run by'], all.map(check => el.tr({key: check.name},
       el.th({scope: 'row'}, check.name),
-      el.td(null, chip(name(check.status, 'CHECK_STATUS_'))),
+      el.td(null, chip(enumName(check.status, 'CHECK_STATUS_'))),
       el.td(null, Number(check.since_millis) > 0 ? ago(check.since_millis) : el.span({class: 'dim'}, '–')),
       el.td({class: 'mono wrap'}, check.output),
-      el.td({class: 'wrap'}, runBy(check)))), {label: 'Checks'});
+      el.td({class: 'wrap'}, runBy(check)))), {label: 'Health checks'});
 }
 
 function runBy({probe, remove_after_millis: removeAfter}) {
-  const run = probe && [name(probe.kind, 'PROBE_KIND_'), probe.method, probe.path, probe.endpoint && `at ${probe.endpoint}`].filter(Boolean).join(' ');
-  return el.div(null, probe ? `the cluster: ${run} every ${duration(Number(probe.interval_millis))}` : 'its owner',
-      Number(removeAfter) > 0 ? el.div({class: 'dim'}, `Removes the instance when critical for ${duration(Number(removeAfter))}.`) : null);
+  const run = probe && [enumName(probe.kind, 'PROBE_KIND_'), probe.method, probe.path, probe.endpoint && `at ${probe.endpoint}`].filter(Boolean).join(' ');
+  return el.div(null, probe ? `the cluster: ${run} every ${duration(Number(probe.interval_millis))}` : 'the client',
+      Number(removeAfter) > 0 ? el.div({class: 'dim'}, `The instance is removed if this check is critical for ${duration(Number(removeAfter))}.`) : null);
 }
 
 function metadata(entries) {
@@ -75,10 +75,10 @@ function metadata(entries) {
 }
 
 function override({status: to, service, zone, reason, owner, expires_at_millis: expires}) {
-  const left = Number(expires) - registryNow();
-  const all = service ? `, with all of service ${service.service}` : zone ? `, with all of zone ${zone.zone}` : '';
-  return el.div({class: 'notice accent'}, el.p(null, el.b(null, `Overridden to ${status(to)}${all}`), owner ? ` by ${owner}` : '', reason ? `: ${reason}` : '',
-      el.span({class: 'dim'}, expires === '0' ? ' Until it is cleared.' : ` Ends in ${duration(left)} of registry time.`)));
+  const remaining = Number(expires) - registryNow();
+  const all = service ? ` for all of service ${service.service}` : zone ? ` for all of zone ${zone.zone}` : '';
+  return el.div({class: 'notice accent'}, el.p(null, el.b(null, `Status overridden to ${status(to)}${all}`), owner ? ` by ${owner}` : '', reason ? `: ${reason}` : '',
+      el.span({class: 'dim'}, expires === '0' ? ' (no expiry)' : ` (expires in ${duration(remaining)})`)));
 }
 
 function card(title, content) {

@@ -1,133 +1,134 @@
-// What is around every page: where it is, whether it is live, and how it looks.
-import {HOME, host} from '../api.js';
-import {OLD_MILLIS, UNKNOWN_AGE_MILLIS, canMove} from '../live.js';
-import {duration, number, time} from '../format.js';
-import {lack} from '../rights.js';
+// The frame around every page: navigation, connection status, cluster-wide warnings and the theme switch.
+import {ORIGIN, host} from '../api.js';
+import {el} from '../dom.js';
+import {number} from '../format.js';
+import {missingPermission} from '../permissions.js';
+import {dataAge, isStale, outage} from '../quorum.js';
 import {to} from '../route.js';
-import {baseOf, changed, state} from '../state.js';
-import {el} from '../tags.js';
-import {alarm} from '../verdict.js';
-import {isSigningIn, signInPage, whoAmI} from './access.js';
+import {changed, originOf, state} from '../state.js';
+import {canFailOver} from '../watch.js';
+import {isSigningIn, signInPage, userMenu} from './access.js';
 import {clusterPage} from './cluster.js';
+import {empty} from './components.js';
 import {dialogView} from './dialog.js';
 import {eventsPage} from './events.js';
+import {hostPage, hostsPage} from './hosts.js';
 import {instancePage} from './instance.js';
 import {overridesPage} from './overrides.js';
-import {empty} from './parts.js';
+import {searchPage} from './search.js';
 import {servicePage} from './service.js';
 import {servicesPage} from './services.js';
+import {tokensPage} from './tokens.js';
 
-const PAGES = {cluster: clusterPage, services: servicesPage, service: servicePage, instance: instancePage, overrides: overridesPage, events: eventsPage, nowhere};
-/** Another node is found within a moment: whoever reads is not to be disturbed for that. */
-const NEWS_MILLIS = 2_000;
+const PAGES = {
+  cluster: clusterPage,
+  services: servicesPage,
+  service: servicePage,
+  instance: instancePage,
+  hosts: hostsPage,
+  host: hostPage,
+  search: searchPage,
+  overrides: overridesPage,
+  events: eventsPage,
+  tokens: tokensPage,
+  notFound: notFoundPage,
+};
+/** A lost connection is reported only after this time, because failover is usually quicker. */
+const FAILOVER_MILLIS = 2_000;
 const THEMES = ['auto', 'light', 'dark'];
 
 export function shell() {
-  const trouble = state.refusal === null ? alarm() : null;
-  return el.div({class: `shell ${trouble ? 'stuck' : ''}`},
-      el.a({class: 'skip', href: '#main', onClick: skip}, 'Skip to the content'),
+  const problem = state.authError === null ? outage() : null;
+  return el.div({class: `shell ${problem ? 'degraded' : ''}`},
+      el.a({class: 'skip', href: '#main', onClick: skipToContent}, 'Skip to content'),
       el.header({class: 'top'},
           el.a({class: 'brand', href: to('cluster')}, el.img({src: 'icon.svg', alt: '', width: 26, height: 26}), 'Service registry'),
-          el.nav({'aria-label': 'Pages'}, link('cluster', 'Cluster'), link('services', 'Services', 'service', 'instance'), link('overrides', 'Overrides'), link('events', 'Events')),
-          connection(trouble),
-          whoAmI(),
+          el.nav({'aria-label': 'Pages'}, link('cluster', 'Cluster'), link('services', 'Services', 'service', 'instance'), link('hosts', 'Hosts', 'host'),
+              link('search', 'Search'), link('overrides', 'Overrides'), link('events', 'Events'), link('tokens', 'Tokens')),
+          connectionStatus(problem),
+          userMenu(),
           themeButton()),
-      el.main({id: 'main', tabindex: -1}, isSigningIn() ? signInPage() : isKnown() ? [
-        trouble ? el.p({class: `notice alarm ${trouble.tone}`, role: 'alert'}, trouble.text) : warnings(),
+      el.main({id: 'main', tabindex: -1}, isSigningIn() ? signInPage() : isStatusKnown() ? [
+        problem ? outageNotice(problem) : warnings(),
         PAGES[state.route.page](),
-        canMove() ? null : staysHere(),
-      ] : el.p({key: 'loading', class: 'loading'}, 'Asking the nodes…')),
-      el.p({class: `toast ${state.notice ? '' : 'none'}`, role: 'status'}, state.notice,
-          state.notice ? el.button({type: 'button', class: 'plain-button', 'aria-label': 'Dismiss', onClick: dismiss}, '✕') : null),
+        canFailOver() ? null : noFailoverNote(),
+      ] : el.p({key: 'loading', class: 'loading'}, 'Loading…')),
+      el.p({class: `toast ${state.toast ? '' : 'none'}`, role: 'status'}, state.toast,
+          state.toast ? el.button({type: 'button', class: 'plain-button', 'aria-label': 'Dismiss', onClick: dismissToast}, '✕') : null),
       dialogView());
 }
 
-/** A page begins when it is known who calls, and whether the cluster serves: what says so is above all else, and would push it down. */
-function isKnown() {
+/** Returns true once the user and the cluster status are known. A page waits for this, because a late warning would shift it down. */
+function isStatusKnown() {
   return state.caller !== undefined && (state.members !== null || state.membersError !== '');
 }
 
-function skip(event) {
+function skipToContent(event) {
   event.preventDefault();
   document.getElementById('main').focus();
 }
 
-function dismiss() {
-  state.notice = '';
+function dismissToast() {
+  state.toast = '';
   changed();
 }
 
-function link(page, text, ...others) {
-  const current = state.route.page === page || others.includes(state.route.page);
+function link(page, text, ...subpages) {
+  const isCurrent = state.route.page === page || subpages.includes(state.route.page);
   const {namespace} = state.route;
-  return el.a({href: namespace === 'default' ? to(page) : to(page, namespace), 'aria-current': current ? 'page' : undefined}, text);
+  return el.a({href: namespace === 'default' ? to(page) : to(page, namespace), 'aria-current': isCurrent ? 'page' : undefined}, text);
 }
 
-/** The node and the phase are read out when they change; the revision, which always does, is not. */
-function connection(trouble) {
-  const {phase, base, node, revision, since} = state.live;
-  if (trouble?.tone === 'bad') {
-    return pill('stuck-pill', state.live.alone ? 'No node answers' : 'No majority', since ? `stale since ${time(since)}` : `as ${node} has it`);
+/** The age is outside the alert, so that screen readers do not announce it every second. */
+function outageNotice({tone, text}) {
+  return el.p({class: `notice alarm ${tone}`}, el.span({role: 'alert'}, text), ' ', el.span({class: 'age'}, dataAge().sentence));
+}
+
+function connectionStatus(problem) {
+  const {phase, origin, node, revision} = state.connection;
+  if (problem?.tone === 'bad') {
+    return statusPill('unavailable', problem.label, dataAge().short);
   }
-  if (state.refusal !== null || phase === 'refused') {
-    return pill('refused', state.refusal === null ? 'Not allowed to watch' : 'Not signed in', '');
+  if (state.authError !== null || phase === 'denied') {
+    return statusPill('', state.authError === null ? 'No permission to watch' : 'Not signed in', '');
   }
-  if (isOld()) {
-    return pill('reconnecting', `From ${node}, which is cut off`, isAgeUnknown() ? 'state of unknown age' : `state of ${duration(state.live.ageMillis)} ago`);
+  if (phase === 'live') {
+    return isStale() ? statusPill('reconnecting', `${node} has no majority`, dataAge().short) : statusPill('live', `Live from ${node}`, `revision ${number(revision)}`);
   }
-  const where = {
-    live: `Live from ${node}`,
-    connecting: `Connecting to ${host(base)}…`,
-    reconnecting: `Reconnecting to ${host(base)}…`,
-  }[phase];
-  const detail = {live: revision === null ? '' : `at revision ${number(revision)}`, connecting: '', reconnecting: `stale since ${since && time(since)}`}[phase];
-  return pill(phase, where, detail);
+  return phase === 'connecting' ? statusPill(phase, `Connecting to ${host(origin)}…`, '') : statusPill(phase, `Reconnecting to ${host(origin)}…`, dataAge().short);
 }
 
-function pill(tone, where, detail) {
-  return el.p({class: `connection ${tone}`}, el.span({class: 'dot', 'aria-hidden': 'true'}), el.span({role: 'status'}, where), el.span({class: 'dim'}, detail));
-}
-
-function isAgeUnknown() {
-  return state.live.ageMillis === UNKNOWN_AGE_MILLIS;
-}
-
-function isOld() {
-  return state.live.phase === 'live' && state.live.ageMillis > OLD_MILLIS;
+/** Screen readers announce changes of the label, but not of the detail, which changes constantly. */
+function statusPill(style, label, detail) {
+  return el.p({class: `connection ${style}`}, el.span({class: 'dot', 'aria-hidden': 'true'}), el.span({role: 'status'}, label), el.span({class: 'dim'}, detail));
 }
 
 function warnings() {
-  const {phase, why, since, ageMillis, node} = state.live;
+  const {phase, error, since, node} = state.connection;
   return [
-    phase === 'reconnecting' && Date.now() - since > NEWS_MILLIS ? el.p({class: 'notice warn'}, `What is shown here is of ${time(since)}. ${why}.`) : null,
-    phase === 'connecting' && why ? el.p({class: 'notice bad'}, why) : null,
-    phase === 'refused' && !lack('DISCOVER') ? el.p({class: 'notice info'}, why) : null,
-    isOld() ? el.p({class: 'notice warn'}, `${node} has had no majority ${isAgeUnknown() ? 'since it restarted' : `for ${duration(ageMillis)}`}: the others may know more.`) : null,
+    phase === 'reconnecting' && Date.now() - since > FAILOVER_MILLIS ? el.p({class: 'notice warn'}, `Connection lost: ${error}. ${dataAge().sentence}`) : null,
+    phase === 'connecting' && error ? el.p({class: 'notice bad'}, error) : null,
+    phase === 'denied' && !missingPermission('DISCOVER', state.route.service) ? el.p({class: 'notice info'}, error) : null,
+    phase === 'live' && isStale() ? el.p({class: 'notice warn'}, `${node} cannot reach a majority, and other nodes may have newer data. ${dataAge().sentence}`) : null,
   ];
 }
 
-function staysHere() {
-  return state.members.members.some(each => baseOf(each) === HOME)
-      ? el.p({class: 'notice quiet'}, 'This page follows this node alone. To go on with another, it needs members whose HTTP addresses are '
-          + 'host names or IPv4 addresses.')
-      : otherName();
-}
-
-function otherName() {
-  const links = state.members.members.filter(each => each.http_address !== '').map(each =>
-      el.a({href: `${baseOf(each)}/ui/${location.hash}`, rel: 'noreferrer'}, each.http_address));
-  return el.p({class: 'notice quiet'},
-      `This page was opened at ${location.host}, which is none of the members’ HTTP addresses. `,
-      'It follows this node alone: when this node goes, it cannot go on with another. ',
-      links.length > 0 ? ['It can at ', links.map((link, i) => [i > 0 ? ', ' : '', link]), '.'] : null);
+function noFailoverNote() {
+  const {members} = state.members;
+  if (members.some(each => originOf(each) === ORIGIN)) {
+    return el.p({class: 'dim note'}, 'This page cannot fail over to another node: that requires members whose HTTP addresses are host names or IPv4 addresses.');
+  }
+  return el.p({class: 'dim note'}, `This page connects only to ${location.host}. Unless that is a load balancer, use a member’s address for automatic failover: `,
+      members.filter(each => each.http_address !== '').map((each, i) =>
+          [i > 0 ? ', ' : '', el.a({href: `${originOf(each)}/ui/${location.hash}`, rel: 'noreferrer'}, each.http_address)]), '.');
 }
 
 function themeButton() {
   return el.button({
     type: 'button',
     class: 'theme',
-    'aria-label': `Colours: ${state.theme}`,
-    title: 'Colours: as the system has them, light, or dark',
+    'aria-label': `Theme: ${state.theme}`,
+    title: 'Switch between the system, light and dark themes',
     onClick: () => {
       state.theme = THEMES[(THEMES.indexOf(state.theme) + 1) % THEMES.length];
       document.documentElement.dataset.theme = state.theme;
@@ -137,6 +138,6 @@ function themeButton() {
   }, {auto: '◐', light: '☀', dark: '☾'}[state.theme], el.span(null, ` ${state.theme}`));
 }
 
-function nowhere() {
-  return el.section(null, el.header({class: 'page'}, el.h1({tabindex: -1}, 'There is no such page')), empty(el.a({href: to('cluster')}, 'To the cluster')));
+function notFoundPage() {
+  return el.section(null, el.header({class: 'page'}, el.h1({tabindex: -1}, 'Page not found')), empty(el.a({href: to('cluster')}, 'Go to the cluster page')));
 }

@@ -15,21 +15,30 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The Chromium of this machine, and what goes wrong on the pages that it shows. Used by one thread. */
+/** Drives the installed Chromium, and collects the errors of its pages. Not thread-safe. */
 final class Chromium implements AutoCloseable {
     private static final Path SCREENSHOTS = Path.of("target", "ui-screenshots");
-    private static final double PATIENCE_MILLIS = 60_000;
+    private static final double TIMEOUT_MILLIS = 60_000;
 
     private final Playwright playwright;
     private final Browser browser;
-    private final List<String> troubles = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
 
     Chromium() {
+        this("");
+    }
+
+    /** Starts a browser that connects all host names below {@code .test} to the given {@code host:port}, like a TCP load balancer. */
+    Chromium(String testDomainTarget) {
+        List<String> arguments = new ArrayList<>(List.of("--no-sandbox", "--no-proxy-server"));
+        if (!testDomainTarget.isEmpty()) {
+            arguments.add("--host-resolver-rules=MAP *.test " + testDomainTarget);
+        }
         playwright = Playwright.create(
                 new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
         browser = playwright
                 .chromium()
-                .launch(new LaunchOptions().setExecutablePath(executable()).setArgs(List.of("--no-sandbox")));
+                .launch(new LaunchOptions().setExecutablePath(executable()).setArgs(arguments));
     }
 
     private static Path executable() {
@@ -41,18 +50,18 @@ final class Chromium implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("no Chromium on the PATH: " + path));
     }
 
-    /** A page with a profile of its own. What it complains of, such as a breach of its policy, is kept. */
+    /** Opens a page in a new profile, and records its errors, such as Content-Security-Policy violations. */
     Page open(ColorScheme scheme, int width, String address) {
         Page page = browser.newContext(
                         new Browser.NewContextOptions().setColorScheme(scheme).setViewportSize(width, 900))
                 .newPage();
-        page.setDefaultTimeout(PATIENCE_MILLIS);
+        page.setDefaultTimeout(TIMEOUT_MILLIS);
         page.onConsoleMessage(message -> {
             if (message.type().equals("error") || message.type().equals("warning")) {
-                troubles.add(message.text());
+                errors.add(message.text());
             }
         });
-        page.onPageError(troubles::add);
+        page.onPageError(errors::add);
         page.navigate(address);
         return page;
     }
@@ -61,15 +70,15 @@ final class Chromium implements AutoCloseable {
         return open(ColorScheme.LIGHT, 1400, address);
     }
 
-    /** What pages have complained of since this was called the last time. */
-    List<String> troubles() {
-        List<String> all = List.copyOf(troubles);
-        troubles.clear();
+    /** Returns and clears the recorded errors. */
+    List<String> errors() {
+        List<String> all = List.copyOf(errors);
+        errors.clear();
         return all;
     }
 
-    /** For people to look at: narrow and wide, dark and light. The page is left wide and light. */
-    static void picture(Page page, String name) {
+    /** Saves narrow and wide screenshots in both themes. Leaves the page wide and light. */
+    static void saveScreenshots(Page page, String name) {
         for (int width : List.of(390, page.viewportSize().width)) {
             page.setViewportSize(width, page.viewportSize().height);
             for (ColorScheme scheme : List.of(ColorScheme.DARK, ColorScheme.LIGHT)) {

@@ -1,6 +1,11 @@
 package io.serviceregistry.node.boot;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.serviceregistry.node.boot.UiLocators.exactly;
+import static io.serviceregistry.node.boot.UiLocators.follow;
+import static io.serviceregistry.node.boot.UiLocators.named;
+import static io.serviceregistry.node.boot.UiLocators.row;
+import static io.serviceregistry.node.boot.UiLocators.tile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,16 +34,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The pages of {@code /ui} as an operator sees them: a real browser, three real nodes. Each test has services of its own. Pictures of the
- * pages are left in {@code target/ui-screenshots}.
+ * Tests the web UI in a real browser against three nodes. Each test uses its own services. Screenshots of the pages
+ * are saved in {@code target/ui-screenshots}.
  */
 @Tag("browser")
 class PagesInABrowser {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String SETTINGS = "stop:\n  drain: 100ms\n  leadership: 500ms\n";
 
-    private static final String FOR_EVER = "\"lease\": {\"no_ttl\": true}";
-    private static final String DOWN = "\"status\": \"down\", " + FOR_EVER;
+    private static final String NO_TTL = "\"lease\": {\"no_ttl\": true}";
+    private static final String DOWN = "\"status\": \"down\", " + NO_TTL;
 
     @TempDir
     private static Path directory;
@@ -50,7 +55,7 @@ class PagesInABrowser {
 
     @BeforeAll
     static void start() throws Exception {
-        PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE.toMillis());
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
         nodes = new InProcessCluster(3, directory, SETTINGS);
         chromium = new Chromium();
         awaitReady();
@@ -63,14 +68,14 @@ class PagesInABrowser {
     }
 
     @AfterEach
-    void nothingWentWrongOnThePages() {
-        List<String> troubles = chromium.troubles();
+    void assertNoBrowserErrors() {
+        List<String> errors = chromium.errors();
         chromium.closePages();
-        assertThat(troubles).isEmpty();
+        assertThat(errors).isEmpty();
     }
 
     @Test
-    void aRegistrationAppearsAndALapseIsSeenWithoutReload() throws Exception {
+    void showsRegistrationsAndExpiriesWithoutReload() throws Exception {
         Page page = chromium.open(nodes.http("n1") + "/ui/#/services");
         assertThat(page.locator(".connection")).containsText("Live from n1");
         mark(page);
@@ -83,12 +88,12 @@ class PagesInABrowser {
         register("n3", "arrivals", "a2", "\"lease\": {\"no_ttl\": true}");
         assertThat(row(page, "arrivals")).containsText("1 / 2");
         follow(page, "arrivals");
-        assertThat(row(page, "a1")).containsText("lapsed");
+        assertThat(row(page, "a1")).containsText("expired");
         assertThat(row(page, "a2")).containsText("no TTL");
         follow(page, "Events");
         page.getByLabel("Service", exactly()).fill("arrivals");
         assertThat(page.locator("tbody tr")).hasCount(3);
-        assertThat(page.locator("tbody tr").nth(1)).containsText(Pattern.compile("a1.*UP.*LAPSED.*lapsed"));
+        assertThat(page.locator("tbody tr").nth(1)).containsText(Pattern.compile("a1.*UP.*LAPSED.*lease expired"));
         assertIsTheSameDocument(page);
     }
 
@@ -97,12 +102,12 @@ class PagesInABrowser {
         String checked = """
                 "endpoints": [{"uri": "%s"}], %s, "checks": [{"name": "queue", "status": "passing"},
                   {"name": "ready", "remove_after_millis": 5400000,
-                   "probe": {"kind": "http", "path": "/readyz", "headers": {"X-Key": "s3cret"}}}]""".formatted(nodes.http("n1"), FOR_EVER);
-        // Refused until the feature level has risen.
-        await().atMost(PATIENCE).untilAsserted(() -> register("n1", "checked", "c1", checked));
+                   "probe": {"kind": "http", "path": "/readyz", "headers": {"X-Key": "s3cret"}}}]""".formatted(nodes.http("n1"), NO_TTL);
+        // Rejected until the cluster has raised its feature level.
+        await().atMost(TIMEOUT).untilAsserted(() -> register("n1", "checked", "c1", checked));
         Page page = chromium.open(nodes.http("n2") + "/ui/#/services/default/checked");
-        assertThat(row(page, "c1")).containsText("1 check");
-        Chromium.picture(page, "checks-of-a-service");
+        assertThat(row(page, "c1")).containsText("1 critical check");
+        Chromium.saveScreenshots(page, "checks-of-a-service");
         follow(page, "c1");
         assertThat(row(page, "ready")).containsText(Pattern.compile("HTTP GET /readyz every 10s.*critical for 1h 30m"));
 
@@ -112,43 +117,42 @@ class PagesInABrowser {
                 path("checked") + "/c1/checks/queue",
                 "{\"status\": \"warning\", \"output\": \"1,204 messages behind\"}");
         assertThat(row(page, "queue"))
-                .containsText(Pattern.compile("WARNING.*[0-9]s ago.*1,204 messages behind.*its owner"));
+                .containsText(Pattern.compile("WARNING.*[0-9]s ago.*1,204 messages behind.*the client"));
         assertThat(page.content()).doesNotContain("s3cret");
-        Chromium.picture(page, "checks");
+        Chromium.saveScreenshots(page, "checks");
     }
 
     @Test
-    void thePageOutlivesItsNodeAndSeesANewLeader() throws Exception {
+    void failsOverAndShowsTheNewLeader() throws Exception {
         String former = leader();
         String other = nodes.others(former).get(0);
         Page page = chromium.open(nodes.http(former) + "/ui/#/cluster");
         assertThat(page.locator(".connection")).containsText("Live from " + former);
         assertThat(tile(page, "Leader")).containsText(former);
-        assertThat(tile(page, "State")).containsText("agree");
+        assertThat(tile(page, "Replicas")).containsText("consistent");
         mark(page);
         nodes.stop(former);
         try {
             assertThat(page.locator(".connection")).containsText(Pattern.compile("Live from (?!" + former + ")"));
             assertThat(tile(page, "Leader")).containsText(Pattern.compile("n[1-3]term"));
             assertThat(tile(page, "Leader")).not().containsText(former + "term");
-            assertThat(row(page, former)).containsText("does not answer");
-            await().atMost(PATIENCE)
+            assertThat(row(page, former)).containsText("unreachable");
+            await().atMost(TIMEOUT)
                     .untilAsserted(
                             () -> assertThat(nodes.status(other).getReady()).isTrue());
             register(other, "survivors", "s1", "\"lease\": {\"no_ttl\": true}");
             follow(page, "Services");
             assertThat(row(page, "survivors")).containsText("1 / 1");
-            // Changes are made where the page came from. That this is gone is said at once, and what was filled in goes
-            // along to another node.
+            // Writes go to the node that served the page, so the dialog offers to continue on another node.
             follow(page, "survivors");
             page.getByLabel("Override s1").click();
-            assertThat(page.getByRole(AriaRole.ALERT)).containsText(former + ", which does not answer");
-            page.getByLabel("Why").fill("kernel upgrade");
-            Chromium.picture(page, "node-gone");
+            assertThat(page.getByRole(AriaRole.ALERT)).containsText(former + ", which is unreachable");
+            page.getByLabel("Reason").fill("kernel upgrade");
+            Chromium.saveScreenshots(page, "node-gone");
             assertIsTheSameDocument(page);
             page.getByRole(AriaRole.ALERT).getByRole(AriaRole.LINK).click();
             assertThat(page).hasURL(Pattern.compile("^(?!" + nodes.http(former) + ").*/services/default/survivors$"));
-            assertThat(page.getByLabel("Why")).hasValue("kernel upgrade");
+            assertThat(page.getByLabel("Reason")).hasValue("kernel upgrade");
             page.getByText("Set override").click();
             assertThat(row(page, "s1")).containsText("DRAINING");
         } finally {
@@ -156,44 +160,45 @@ class PagesInABrowser {
             awaitReady();
         }
         chromium.closePages();
-        assertThat(chromium.troubles()).allMatch(trouble -> trouble.startsWith("Failed to load resource"));
+        assertThat(chromium.errors()).allMatch(error -> error.startsWith("Failed to load resource"));
     }
 
     @Test
-    void whoOpensThePageLaterSeesWhatHasHappened() throws Exception {
+    void showsEventsFromBeforeThePageWasOpened() throws Exception {
         register("n1", "witness", "w1", "\"lease\": {\"ttl_millis\": 1000, \"remove_after_millis\": 600000}");
         register("n2", "witness", "w2", "\"lease\": {\"no_ttl\": true}");
         String former = leader();
         nodes.stop(former);
         String other = nodes.others(former).get(0);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(nodes.status(other).getReady()).isTrue());
         Page page = chromium.open(nodes.http(other) + "/ui/#/events");
         try {
-            assertThat(page.locator("tbody")).containsText("Node " + former + " was lost");
-            assertThat(page.locator("tbody")).containsText(Pattern.compile("Node (?!" + former + ")n[1-3] leads"));
+            assertThat(page.locator("tbody")).containsText("Node " + former + " became unreachable");
+            assertThat(page.locator("tbody"))
+                    .containsText(Pattern.compile("Node (?!" + former + ")n[1-3] was elected leader"));
             assertThat(page.locator("tbody")).containsText("w1");
         } finally {
             nodes.start(former);
             awaitReady();
         }
         assertThat(page.locator("tbody")).containsText("Node " + former + " started");
-        Chromium.picture(page, "events-node-lost");
+        Chromium.saveScreenshots(page, "events-node-lost");
         page.getByLabel("Service", exactly()).fill("witn");
         assertThat(page.locator("tbody tr")).hasCount(3);
         page.getByLabel("Instance", exactly()).fill("w1");
         assertThat(page.locator("tbody tr")).hasCount(2);
         page.locator("select[name=reason]").selectOption("LAPSED");
         assertThat(page.locator("tbody tr")).hasCount(1);
-        assertThat(page.locator("tbody tr")).containsText(Pattern.compile("w1.*UP.*LAPSED.*lapsed"));
+        assertThat(page.locator("tbody tr")).containsText(Pattern.compile("w1.*UP.*LAPSED.*lease expired"));
         page.locator("select[name=within]").selectOption("900000");
         assertThat(page.locator("tbody tr")).hasCount(1);
         chromium.closePages();
-        assertThat(chromium.troubles()).allMatch(trouble -> trouble.startsWith("Failed to load resource"));
+        assertThat(chromium.errors()).allMatch(error -> error.startsWith("Failed to load resource"));
     }
 
     @Test
-    void withoutAMajorityOneRedLineSaysWhatToDoAndNothingIsGreen() throws Exception {
+    void showsTheAgeOfTheDataAndNothingGreenWithoutAMajority() throws Exception {
         register("n1", "stranded", "s1", "\"lease\": {\"no_ttl\": true}");
         Page page = chromium.open(nodes.http("n1") + "/ui/#/cluster");
         assertThat(tile(page, "Members")).containsText("3 of 3");
@@ -201,15 +206,23 @@ class PagesInABrowser {
         nodes.stop("n2");
         nodes.stop("n3");
         try {
-            assertThat(page.locator(".alarm"))
-                    .hasText("No majority: 2 of 3 nodes are down (n2, n3). Nothing can be registered or changed. "
-                            + "Start one of them again.");
+            assertThat(page.getByRole(AriaRole.ALERT))
+                    .hasText(
+                            "No majority: 2 of 3 nodes are unreachable (n2, n3). Writes fail until one more node is available.");
+            assertThat(page.locator(".alarm .age"))
+                    .containsText(Pattern.compile("The data shown is [3-9]s old|[0-9]{2}s old|[0-9]m"));
+            assertThat(page.locator(".connection")).containsText(Pattern.compile("No majority.*data is .* old"));
             assertThat(page.locator(".notice")).hasCount(1);
-            assertThat(coloured(page, GREEN)).isEmpty();
-            Chromium.picture(page, "no-majority");
+            assertThat(textsInColor(page, GREEN)).isEmpty();
+            Chromium.saveScreenshots(page, "no-majority");
             follow(page, "Services");
             assertThat(row(page, "stranded")).isVisible();
-            assertThat(coloured(page, GREEN)).isEmpty();
+            // A page that is opened during the outage gets the age from the node, and does not count from zero.
+            page.navigate(nodes.http("n1") + "/ui/#/search?q=stranded");
+            page.reload();
+            assertThat(row(page, "stranded")).isVisible();
+            assertThat(page.locator(".alarm .age").textContent()).matches("The data shown is (?![12]s).* old .*");
+            assertThat(textsInColor(page, GREEN)).isEmpty();
         } finally {
             Thread third = new Thread(() -> startQuietly("n3"));
             third.start();
@@ -219,7 +232,7 @@ class PagesInABrowser {
         }
         assertThat(page.locator(".alarm")).hasCount(0);
         chromium.closePages();
-        assertThat(chromium.troubles()).allMatch(trouble -> trouble.startsWith("Failed to load resource"));
+        assertThat(chromium.errors()).allMatch(error -> error.startsWith("Failed to load resource"));
     }
 
     private static void startQuietly(String node) {
@@ -235,22 +248,23 @@ class PagesInABrowser {
         awaitReady();
         Page page = chromium.open(nodes.http("n1") + "/ui/#/cluster/nobody");
         assertThat(tile(page, "Members")).containsText("3 of 3");
-        assertThat(tile(page, "Access")).containsText("open");
+        assertThat(tile(page, "Access control")).containsText("not enforced");
         assertThat(page.locator(".caller")).hasCount(0);
-        // What other tests have left in their namespace is no trouble of the nodes.
-        page.evaluate("[...document.querySelectorAll('section > section')].filter(each =>"
-                + " /^Namespaces/.test(each.innerText)).forEach(each => each.hidden = true)");
-        assertThat(coloured(page, AMBER)).isEmpty();
+        // Hides the unhealthy services that other tests have registered.
+        page.evaluate(
+                "[...document.querySelectorAll('section > section')].filter(each =>"
+                        + " /^(Namespaces|Unhealthy|Services in self)/.test(each.innerText)).forEach(each => each.hidden = true)");
+        assertThat(textsInColor(page, AMBER)).isEmpty();
         assertThat(page.getByRole(AriaRole.TABLE, new Page.GetByRoleOptions().setName("Members")))
                 .not()
-                .containsText("compared since");
+                .containsText("checked since");
     }
 
     private static final String GREEN = "--good";
     private static final String AMBER = "--warn";
 
-    /** The texts on the screen in a colour of the style sheet, in light colours. */
-    private static List<?> coloured(Page page, String name) {
+    /** Returns the visible texts that have the given color of the light theme. */
+    private static List<?> textsInColor(Page page, String name) {
         return (List<?>) page.evaluate("""
             name => {
               const probe = document.createElement('i');
@@ -265,18 +279,21 @@ class PagesInABrowser {
     }
 
     @Test
-    void theFrontPageBeginsWithTheLargestTrouble() throws Exception {
+    void listsTheWorstServicesFirstAndSortsByColumn() throws Exception {
         for (int i = 1; i <= 3; i++) {
-            register("n1", "limping", "l" + i, i == 1 ? DOWN : FOR_EVER, "trouble");
+            register("n1", "limping", "l" + i, i == 1 ? DOWN : NO_TTL, "trouble");
             register("n1", "dead", "d" + i, DOWN, "trouble");
-            register("n1", "fine", "f" + i, FOR_EVER, "trouble");
+            register("n1", "fine", "f" + i, NO_TTL, "trouble");
         }
         register("n1", "bleeding", "b1", DOWN, "trouble");
         register("n1", "bleeding", "b2", DOWN, "trouble");
-        register("n1", "bleeding", "b3", FOR_EVER, "trouble");
+        register("n1", "bleeding", "b3", NO_TTL, "trouble");
         Page page = chromium.open(nodes.http("n2") + "/ui/#/cluster/trouble");
-        Locator trouble = page.getByLabel("Services in trouble", exactly()).locator("tbody th");
-        assertThat(trouble).hasText(new String[] {"dead", "bleeding", "limping"});
+        assertThat(page.getByLabel("Unhealthy services")).isVisible();
+        page.getByText("Show more").all().forEach(Locator::click); // other tests leave unhealthy services too
+        Locator unhealthy =
+                row(page, "trouble").locator("th").filter(new Locator.FilterOptions().setHasNotText("trouble"));
+        assertThat(unhealthy).hasText(new String[] {"dead", "bleeding", "limping"});
         page.getByRole(AriaRole.LINK, named("trouble")).click();
         assertThat(page.locator("h1")).hasText("Services");
         Locator names = page.locator("tbody th");
@@ -294,28 +311,28 @@ class PagesInABrowser {
     }
 
     @Test
-    void servicesAndZonesAreOverriddenAndWhoIsNotThereIsSaid() throws Exception {
-        register("n1", "wide", "x1", "\"zone\": \"attic\", " + FOR_EVER, "overruled");
+    void overridesServicesAndZonesAndWarnsOfAnEmptyScope() throws Exception {
+        register("n1", "wide", "x1", "\"zone\": \"attic\", " + NO_TTL, "overruled");
         Page page = chromium.open(nodes.http("n3") + "/ui/#/overrides/overruled");
-        assertThat(page.locator(".empty")).containsText("Nothing is overridden");
-        page.getByText("Override…").click();
+        assertThat(page.locator(".empty")).containsText("No status overrides");
+        page.getByText("Add override…").click();
         page.getByLabel("Service", exactly()).fill("wide");
-        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("1 instance registered there now");
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Applies to 1 registered instance");
         page.getByText("Set override").click();
-        assertThat(row(page, "wide")).containsText(Pattern.compile("service.*DRAINING.*1 instance"));
-        page.getByText("Override…").click();
+        assertThat(row(page, "wide")).containsText(Pattern.compile("service.*DRAINING.*1"));
+        page.getByText("Add override…").click();
         page.locator("select[name=on]").selectOption("zone");
         page.getByLabel("Zone", exactly()).fill("cellar");
-        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("Nobody is registered there");
+        assertThat(page.getByRole(AriaRole.DIALOG)).containsText("No instances are currently registered");
         page.getByText("Set override").click();
-        assertThat(page.locator(".toast")).containsText("zone cellar is overridden; nobody is registered there now");
-        assertThat(row(page, "cellar")).containsText(Pattern.compile("zone.*nobody"));
-        Chromium.picture(page, "overrides");
+        assertThat(page.locator(".toast")).containsText("override of zone cellar, which has no registered instances");
+        assertThat(row(page, "cellar")).containsText(Pattern.compile("zone.*none"));
+        Chromium.saveScreenshots(page, "overrides");
         page.getByLabel("Clear the override of zone cellar").click();
-        page.getByRole(AriaRole.DIALOG).getByText("Clear override").click();
+        page.getByRole(AriaRole.BUTTON, named("Clear override")).click();
         assertThat(row(page, "cellar")).hasCount(0);
         follow(page, "wide");
-        assertThat(row(page, "x1")).containsText("override of service");
+        assertThat(row(page, "x1")).containsText("service override");
     }
 
     @Test
@@ -331,10 +348,16 @@ class PagesInABrowser {
                 "endpoints": [{"name": "http", "uri": "http://notifications-dispatcher.example.com:8080"}, {"uri": "http://10.0.0.1:9090"}],
                 "tags": ["blue", "canary", "primary", "v2"], "zone": "eu-central-1a", "lease": {"ttl_millis": 600000}""", "long");
         }
-        for (String address :
-                List.of("cluster", "services", "services/long/notifications-dispatcher-eu", "events", "overrides")) {
+        for (String address : List.of(
+                "cluster",
+                "services",
+                "services/long/notifications-dispatcher-eu",
+                "hosts",
+                "search/long?q=dispatcher",
+                "events",
+                "overrides")) {
             Page page = chromium.open(ColorScheme.LIGHT, 1280, "about:blank");
-            // The list of events grows while one looks, and what it pushes down is no jump.
+            // New rows may appear at any time, so shifts inside and below a table are ignored.
             page.addInitScript("""
                     window.jumps = [];
                     const grows = node => (node?.closest ? node : node?.parentElement)?.closest('tbody, .note');
@@ -356,13 +379,13 @@ class PagesInABrowser {
     }
 
     @Test
-    void aPageThatNobodySeesHoldsNoStream() throws Exception {
+    void aHiddenTabClosesItsWatch() throws Exception {
         Page page = chromium.open(nodes.http("n1") + "/ui/#/services");
         assertThat(page.locator(".connection")).containsText("Live from n1");
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(openWatches("n1")).isEqualTo("1.0"));
         hide(page, true);
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(openWatches("n1")).isEqualTo("0.0"));
         register("n2", "unseen", "u1", "\"lease\": {\"no_ttl\": true}");
         hide(page, false);
@@ -370,7 +393,7 @@ class PagesInABrowser {
         assertThat(row(page, "unseen")).containsText("1 / 1");
     }
 
-    /** A browser under test shows all its pages, so that the page has to be told. */
+    /** Simulates hiding the tab, because a headless browser treats all its pages as visible. */
     private static void hide(Page page, boolean hidden) {
         page.evaluate(
                 "hidden => { Object.defineProperty(document, 'hidden', {value: hidden, configurable: true});"
@@ -388,7 +411,7 @@ class PagesInABrowser {
                 .orElseThrow();
     }
 
-    /** What the standard promises of it and the tests of a plain client rest on, by the one that people have. */
+    /** Verifies with a real EventSource the reconnection behavior that other tests assume. */
     @Test
     void theBrowsersOwnEventSourceOutlivesARestartOfItsNode() throws Exception {
         register("n2", "restarts", "r1", "\"lease\": {\"no_ttl\": true}");
@@ -405,7 +428,7 @@ class PagesInABrowser {
         page.waitForFunction("heard.some(data => data.includes('\"r2\"'))");
         assertThat(page.evaluate("source.readyState")).isEqualTo(1);
         chromium.closePages();
-        assertThat(chromium.troubles()).allMatch(trouble -> trouble.startsWith("Failed to load resource"));
+        assertThat(chromium.errors()).allMatch(error -> error.startsWith("Failed to load resource"));
     }
 
     @Test
@@ -414,29 +437,29 @@ class PagesInABrowser {
         Page page = chromium.open(nodes.http("n2") + "/ui/#/services/default/overrides");
         page.getByLabel("Override o1").click();
         page.getByRole(AriaRole.DIALOG).getByLabel("Status").selectOption("EFFECTIVE_STATUS_OUT_OF_SERVICE");
-        page.getByLabel("Why").fill("kernel upgrade");
-        page.getByLabel("Who").fill("ana");
+        page.getByLabel("Reason").fill("kernel upgrade");
+        page.getByLabel("Owner").fill("ana");
         page.getByText("Set override").click();
         assertThat(row(page, "o1")).containsText("OUT OF SERVICE");
-        assertThat(page.locator(".toast")).containsText("o1 is overridden, at revision");
+        assertThat(page.locator(".toast")).containsText("Set the override of o1 (revision");
         assertThat(get("n3", "overrides", "o1")).contains("\"reason\":\"kernel upgrade\",\"owner\":\"ana\"");
         follow(page, "o1");
-        assertThat(page.locator(".notice")).containsText("Overridden to OUT OF SERVICE by ana: kernel upgrade");
+        assertThat(page.locator(".notice")).containsText("Status overridden to OUT OF SERVICE by ana: kernel upgrade");
         page.getByLabel("Clear the override of o1").click();
-        // Somebody else is faster.
+        // Another client clears the override first.
         assertThat(send("DELETE", "n3", path("overrides") + "/o1/override", "").statusCode())
                 .isEqualTo(200);
-        page.getByRole(AriaRole.DIALOG).getByText("Clear override").click();
+        page.getByRole(AriaRole.BUTTON, named("Clear override")).click();
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("OVERRIDE_NOT_FOUND");
         page.keyboard().press("Escape");
         assertThat(page.locator("h1 ~ .chip")).hasText(Pattern.compile("UP"));
         chromium.closePages();
-        assertThat(chromium.troubles()).allMatch(trouble -> trouble.contains("404"));
+        assertThat(chromium.errors()).allMatch(error -> error.contains("404"));
     }
 
     @Test
-    void aHoldIsShownAndReleased() throws Exception {
-        // In a zone of their own, so that a whole place falls silent, whoever else is alive.
+    void showsAndEndsSelfPreservation() throws Exception {
+        // Uses a separate zone, so that all its leases expire regardless of the instances of other tests.
         for (int i = 1; i <= 6; i++) {
             register(
                     "n1",
@@ -445,16 +468,14 @@ class PagesInABrowser {
                     "\"zone\": \"stormy\", \"lease\": {\"ttl_millis\": 5000, \"remove_after_millis\": 600000}");
         }
         Page page = chromium.open(nodes.http("n3") + "/ui/#/cluster");
-        row(page, "default/storm").getByText("Release").click();
-        page.getByRole(AriaRole.DIALOG)
-                .getByText("Release", new Locator.GetByTextOptions().setExact(true))
-                .click();
-        assertThat(page.locator(".toast")).containsText("storm is not held any more");
+        row(page, "default/storm").getByText("End self-preservation").click();
+        page.getByRole(AriaRole.BUTTON, named("End self-preservation")).click();
+        assertThat(page.locator(".toast")).containsText("Ended self-preservation of storm");
         assertThat(row(page, "default/storm")).hasCount(0);
     }
 
     @Test
-    void whatInstancesSayIsTextAndNothingElse() throws Exception {
+    void rendersUserInputAsText() throws Exception {
         String evil = "<script>window.ran=1</script><img src=x onerror=window.ran=1>";
         String id = "<img/src=x/onerror=window.ran=1>";
         register("n1", "evil", id, """
@@ -478,13 +499,19 @@ class PagesInABrowser {
         follow(page, "Events");
         assertThat(send("DELETE", "n1", key + "/override", "").statusCode()).isEqualTo(200);
         assertThat(page.locator("tbody tr").first()).containsText(id);
+        follow(page, "Search");
+        page.getByRole(AriaRole.SEARCHBOX).fill("service:evil onerror");
+        assertThat(row(page, id)).containsText(evil);
+        assertThat(page.locator("a[href^=javascript]")).hasCount(0);
+        page.evaluate("host => location.hash = '/hosts?host=' + encodeURIComponent(host)", evil);
+        assertThat(page.locator("h1")).hasText(evil);
         assertThat(page.evaluate("window.ran === undefined")).isEqualTo(true);
         assertThat(page.locator("body script")).hasCount(0);
-        assertThat(page.locator("img")).hasCount(1); // our own
+        assertThat(page.locator("img")).hasCount(1); // the logo
     }
 
     @Test
-    void theKeyboardIsEnough() throws Exception {
+    void worksWithTheKeyboardAlone() throws Exception {
         register("n1", "keys", "k1", "\"lease\": {\"no_ttl\": true}");
         Page page = chromium.open(nodes.http("n1") + "/ui/#/services");
         assertThat(row(page, "keys")).isVisible();
@@ -504,7 +531,7 @@ class PagesInABrowser {
         page.keyboard().press("Escape");
         assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(0);
         assertThat(override).isFocused();
-        for (int i = 0; i < 30; i++) { // the end of one dialog is told when the next one is there
+        for (int i = 0; i < 30; i++) { // the close event may arrive after the next dialog has opened
             page.keyboard().press("Enter");
             assertThat(page.getByRole(AriaRole.DIALOG).getByLabel("Status")).isFocused();
             page.keyboard().press("Escape");
@@ -519,21 +546,21 @@ class PagesInABrowser {
     }
 
     @Test
-    void coloursFollowTheSystemUntilSomebodyChooses() throws Exception {
+    void followsTheSystemThemeUntilTheUserSelectsOne() throws Exception {
         register("n1", "colours", "c1", "\"lease\": {\"no_ttl\": true}");
         Page page = chromium.open(ColorScheme.DARK, 1400, nodes.http("n1") + "/ui/#/services");
         assertThat(row(page, "colours")).isVisible();
         assertThat(page.locator("html")).hasCSS("background-color", "rgb(15, 18, 23)");
-        page.getByLabel("Colours: auto").click();
+        page.getByLabel("Theme: auto").click();
         assertThat(page.locator("html")).hasCSS("background-color", "rgb(246, 247, 249)");
         page.reload();
         assertThat(page.locator("html")).hasCSS("background-color", "rgb(246, 247, 249)");
         assertThat(row(page, "colours")).isVisible();
     }
 
-    /** Takes the pictures; what is on them the other tests look at. */
+    /** Saves screenshots for review. The other tests assert the content. */
     @Test
-    void peopleHaveSomethingToLookAt() throws Exception {
+    void savesScreenshots() throws Exception {
         String[] zones = {"eu-west-1a", "eu-west-1b", "eu-west-1c"};
         for (String service : List.of("checkout", "inventory", "ledger", "payments", "search")) {
             for (int i = 0; i < 3; i++) {
@@ -547,8 +574,8 @@ class PagesInABrowser {
             }
         }
         Page page = chromium.open(nodes.http("n1") + "/ui/#/cluster");
-        assertThat(tile(page, "State")).containsText("agree");
-        Chromium.picture(page, "cluster");
+        assertThat(tile(page, "Replicas")).containsText("consistent");
+        Chromium.saveScreenshots(page, "cluster");
         follow(page, "Services");
         assertThat(row(page, "payments")).isVisible();
         register(
@@ -558,9 +585,9 @@ class PagesInABrowser {
                 "\"status\": \"starting\", \"lease\": {\"ttl_millis\": 1000, \"remove_after_millis\": 600000}");
         follow(page, "payments");
         page.getByLabel("Override payments-1").click();
-        page.getByLabel("Why").fill("kernel upgrade");
-        page.getByLabel("Who").fill("ana");
-        Chromium.picture(page, "dialog");
+        page.getByLabel("Reason").fill("kernel upgrade");
+        page.getByLabel("Owner").fill("ana");
+        Chromium.saveScreenshots(page, "dialog");
         page.setViewportSize(390, 900);
         assertThat(page.locator("dialog").evaluate("dialog => dialog.scrollWidth - dialog.clientWidth"))
                 .as("cut off on a phone")
@@ -570,20 +597,20 @@ class PagesInABrowser {
         assertThat(row(page, "payments-1")).containsText("DRAINING");
         page.getByLabel("Dismiss").click();
         assertThat(row(page, "payments-1").locator(".bar")).isVisible();
-        Chromium.picture(page, "service");
+        Chromium.saveScreenshots(page, "service");
         follow(page, "payments-1");
         assertThat(page.locator(".notice")).containsText("kernel upgrade");
-        Chromium.picture(page, "instance");
+        Chromium.saveScreenshots(page, "instance");
         follow(page, "Events");
         assertThat(page.locator("tbody")).containsText("LAPSED");
-        Chromium.picture(page, "events");
+        Chromium.saveScreenshots(page, "events");
         follow(page, "Services");
         assertThat(row(page, "search")).containsText("LAPSED");
-        Chromium.picture(page, "services");
+        Chromium.saveScreenshots(page, "services");
     }
 
     @Test
-    void manyAreShownInParts() throws Exception {
+    void showsLongListsInPages() throws Exception {
         for (int i = 100; i < 350; i++) {
             register("n" + (1 + i % 3), "many", "m" + i, "\"lease\": {\"no_ttl\": true}");
         }
@@ -592,12 +619,12 @@ class PagesInABrowser {
         assertThat(page.locator("tbody tr")).hasCount(200);
         page.getByText("Show 50 more").click();
         assertThat(page.locator("tbody tr")).hasCount(250);
-        page.getByLabel("Filter").fill("m34");
+        page.getByLabel("Filter", exactly()).fill("m34");
         assertThat(page.locator("tbody tr")).hasCount(10);
     }
 
     @Test
-    void aPageOfOneNodeChangesNothingOnAnother() {
+    void rejectsWritesFromThePageOfAnotherNode() {
         Page page = chromium.open(nodes.http("n1") + "/ui/");
         assertThat(page.locator(".connection")).containsText("Live");
         long before = nodes.status("n2").getHeader().getRevision();
@@ -612,16 +639,17 @@ class PagesInABrowser {
                                 + "'{\"service\":\"foreign\",\"address\":\"http://h:1\"}'])}).then(() => 'sent', () => 'refused')",
                         nodes.http("n2") + "/register"))
                 .isEqualTo("sent");
-        assertThat(page.evaluate("url => fetch(url).then(answer => answer.status)", nodes.http("n2") + "/v1/status"))
+        assertThat(page.evaluate(
+                        "url => fetch(url).then(response => response.status)", nodes.http("n2") + "/v1/status"))
                 .isEqualTo(200);
         assertThat(nodes.status("n2").getHeader().getRevision()).isEqualTo(before);
-        assertThat(chromium.troubles())
+        assertThat(chromium.errors())
                 .isNotEmpty()
-                .allMatch(trouble -> trouble.contains("CORS policy") || trouble.startsWith("Failed to load resource"));
+                .allMatch(error -> error.contains("CORS policy") || error.startsWith("Failed to load resource"));
     }
 
     private static void awaitReady() {
-        await().atMost(PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() ->
                         assertThat(nodes.ids()).allMatch(id -> nodes.status(id).getReady()));
     }
@@ -641,32 +669,6 @@ class PagesInABrowser {
         assertThat(page.evaluate("window.marked")).isEqualTo(true);
     }
 
-    /** Follows a link to the page that is called as it is: what is looked for next must not be found on the page before. */
-    private static void follow(Page page, String name) {
-        page.getByRole(AriaRole.LINK, named(name)).click();
-        assertThat(page.locator("h1")).hasText(name);
-    }
-
-    private static Locator row(Page page, String name) {
-        return page.locator("tbody tr")
-                .filter(new Locator.FilterOptions()
-                        .setHas(page.getByText(name, new Page.GetByTextOptions().setExact(true))));
-    }
-
-    private static Locator tile(Page page, String label) {
-        return page.locator(".tile")
-                .filter(new Locator.FilterOptions().setHasText(label))
-                .first();
-    }
-
-    private static Page.GetByLabelOptions exactly() {
-        return new Page.GetByLabelOptions().setExact(true);
-    }
-
-    private static Page.GetByRoleOptions named(String name) {
-        return new Page.GetByRoleOptions().setName(name).setExact(true);
-    }
-
     private static void tabTo(Page page, Locator target) {
         for (int i = 0; i < 200; i++) {
             page.keyboard().press("Tab");
@@ -674,7 +676,7 @@ class PagesInABrowser {
                 return;
             }
         }
-        throw new AssertionError(target + " is not reached by the tabulator key");
+        throw new AssertionError(target + " cannot be reached with the Tab key");
     }
 
     private static String path(String service) {
@@ -690,9 +692,9 @@ class PagesInABrowser {
     }
 
     private void register(String node, String service, String id, String more, String namespace) throws Exception {
-        HttpResponse<String> answer = send("POST", node, path(namespace, service), """
+        HttpResponse<String> response = send("POST", node, path(namespace, service), """
                 {"instance": {"key": {"instance_id": "%s"}, %s}}""".formatted(id, more));
-        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     }
 
     private String get(String node, String service, String id) throws Exception {

@@ -36,12 +36,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The pages of a closed registry. The page comes from n1 by IPv6. Its policy cannot name n2, which is at IPv6 too, so it has to go on with
- * n3.
+ * Tests the web UI with access control enforced. The page is loaded from n1 over IPv6. Its Content-Security-Policy cannot list n2, which
+ * also has an IPv6 address, so it must fail over to n3.
  */
 @Tag("browser")
-class RightsInABrowser {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+class PermissionsInABrowser {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> HOSTS = List.of("[::1]", "[::1]", "127.0.0.1");
     private static final String OPERATOR = "reg_root_" + "1".repeat(64);
     private static final String READER = "reg_reader_" + "2".repeat(64);
@@ -59,7 +59,7 @@ class RightsInABrowser {
         assumeThat(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")))
                 .as("IPv6 on this machine")
                 .isNotNull();
-        PlaywrightAssertions.setDefaultAssertionTimeout(PATIENCE.toMillis());
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
         Files.writeString(directory.resolve("operators"), "root " + hash(OPERATOR));
         for (FutureTask<Node> start : List.of(launch("n1"), launch("n2"), launch("n3"))) {
             nodes.add(start.get());
@@ -76,49 +76,54 @@ class RightsInABrowser {
     }
 
     @Test
-    void aCallerSeesWhatHisTokenAllowsAndIsToldWhatItDoesNot() throws Exception {
+    void showsWhatATokenPermitsAndExplainsMissingPermissions() throws Exception {
         try (Chromium chromium = new Chromium()) {
             Page page = chromium.open("http://" + address(0, 0) + "/ui/");
             signsIn(page);
-            isToldWhatHeLacks(page);
-            followsHisRightsOnAnotherNode(page);
+            explainsMissingPermissions(page);
+            followsPermissionChangesAfterFailover(page);
             signsInByAFileAndOut(page);
-            assertThat(chromium.troubles()).allMatch(trouble -> trouble.startsWith("Failed to load resource"));
+            assertThat(chromium.errors()).allMatch(error -> error.startsWith("Failed to load resource"));
         }
     }
 
     private static void signsIn(Page page) {
         paste(page, "two words");
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("That is no token");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Invalid token format");
         paste(page, READER.replace('2', '3'));
-        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Not allowed");
-        Chromium.picture(page, "sign-in");
+        assertThat(page.getByRole(AriaRole.ALERT)).containsText("Access denied");
+        Chromium.saveScreenshots(page, "sign-in");
         paste(page, " Bearer " + READER + ' ');
         assertThat(page.locator(".caller")).containsText("token:reader");
         page.reload();
-        assertThat(page.locator(".tiles")).containsText("closed");
-        assertThat(page.locator("main")).containsText("token:reader has DISCOVER on pay* alone");
-        Chromium.picture(page, "closed");
+        assertThat(page.locator(".tiles")).containsText("Access controlenforced");
+        assertThat(page.locator("main")).containsText("token:reader has DISCOVER only on default/pay*");
+        Chromium.saveScreenshots(page, "closed");
     }
 
-    private static void isToldWhatHeLacks(Page page) {
+    private static void explainsMissingPermissions(Page page) {
         go(page, "services/default/vault");
         assertThat(page.locator(".denied")).containsText("token:reader lacks DISCOVER on default/vault");
         go(page, "services/other");
         assertThat(page.locator(".denied")).containsText("DISCOVER on the services of namespace other");
         go(page, "overrides");
         assertThat(page.locator(".denied")).containsText("OPERATE");
-        Chromium.picture(page, "denied");
+        Chromium.saveScreenshots(page, "denied");
+        go(page, "tokens");
+        assertThat(page.locator(".denied")).containsText("requires the ADMIN permission");
+        go(page, "search?q=i1");
+        assertThat(page.locator(".count")).hasText("1 instance");
+        assertThat(page.locator("tbody")).containsText("payments");
         go(page, "events");
         assertThat(page.locator("tbody")).containsText("payments");
         go(page, "services/default/payments");
         page.getByLabel("Override i1").click();
         page.getByText("Set override").click();
         assertThat(page.getByRole(AriaRole.ALERT)).containsText("OPERATE on default/payments");
-        Chromium.picture(page, "denied-change");
+        Chromium.saveScreenshots(page, "denied-change");
     }
 
-    private void followsHisRightsOnAnotherNode(Page page) {
+    private void followsPermissionChangesAfterFailover(Page page) {
         go(page, "services");
         nodes.remove(0).stop();
         assertThat(page.locator(".connection")).containsText("Live from n3");
@@ -131,7 +136,7 @@ class RightsInABrowser {
     }
 
     private void signsInByAFileAndOut(Page page) throws Exception {
-        page.getByLabel("Or its file")
+        page.getByLabel("Or load it from a file")
                 .setInputFiles(Files.writeString(directory.resolve("token"), "\ufeff" + OPERATOR + "\r\n", UTF_16LE));
         assertThat(page.locator(".caller")).containsText("operator:root");
         assertThat(page.locator("tbody tr")).hasCount(3);
@@ -142,7 +147,7 @@ class RightsInABrowser {
     }
 
     private static void paste(Page page, String text) {
-        page.getByLabel("Token").fill(text);
+        page.locator("input[name=token]").fill(text);
         page.keyboard().press("Enter");
     }
 
@@ -160,19 +165,19 @@ class RightsInABrowser {
                 {"instance": {"key": {"instance_id": "i1"}, "lease": {"no_ttl": true}}}""");
     }
 
-    /** As the operator, once the cluster has a leader and the feature level of grants. */
+    /** Sends a request as the operator, retrying until the cluster has a leader and supports grants. */
     private void post(String path, String body) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address(2, 0) + path))
                 .header("authorization", "Bearer " + OPERATOR)
                 .POST(BodyPublishers.ofString(body))
                 .build();
-        await().atMost(PATIENCE).untilAsserted(() -> {
-            HttpResponse<String> answer = client.send(request, BodyHandlers.ofString());
-            assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         });
     }
 
-    /** On a thread of its own: the nodes of a new cluster wait for one another. */
+    /** Starts a node on a separate thread, because the nodes of a new cluster wait for each other. */
     private FutureTask<Node> launch(String id) {
         String yaml = """
                 cluster: {id: test, members: [%s, %s, %s]}

@@ -1,8 +1,8 @@
-// Server-sent events out of a response. Not EventSource: it hides the status and the text of an error, and comes back to the same
-// node for ever, while a page that has lost its node is to go on with another.
+// Parses server-sent events from a fetch response. EventSource is not used, because it hides the status and body of an error,
+// and cannot fail over to another node.
 
-/** Yields {name, data}. */
-export async function* events(response) {
+/** Yields each event of the response as {name, data}. */
+export async function* serverSentEvents(response) {
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   for (;;) {

@@ -1,0 +1,38 @@
+package io.serviceregistry.node.boot;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
+
+/** Finds elements of the web UI. */
+final class UiLocators {
+    private UiLocators() {}
+
+    /** Clicks a link and waits for the page with that heading, so that later assertions cannot match the previous page. */
+    static void follow(Page page, String name) {
+        page.getByRole(AriaRole.LINK, named(name)).click();
+        assertThat(page.locator("h1")).hasText(name);
+    }
+
+    static Locator row(Page page, String name) {
+        return page.locator("tbody tr")
+                .filter(new Locator.FilterOptions()
+                        .setHas(page.getByText(name, new Page.GetByTextOptions().setExact(true))));
+    }
+
+    static Locator tile(Page page, String label) {
+        return page.locator(".tile")
+                .filter(new Locator.FilterOptions().setHasText(label))
+                .first();
+    }
+
+    static Page.GetByLabelOptions exactly() {
+        return new Page.GetByLabelOptions().setExact(true);
+    }
+
+    static Page.GetByRoleOptions named(String name) {
+        return new Page.GetByRoleOptions().setName(name).setExact(true);
+    }
+}

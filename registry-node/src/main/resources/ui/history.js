@@ -1,0 +1,136 @@
+// Loads the data of the events page: instance changes from the memory of one node, and cluster events from all nodes.
+import {get} from './api.js';
+import {callerName, missingPermission} from './permissions.js';
+import {registryNow, state, syncClock} from './state.js';
+import {readableOrigins} from './watch.js';
+
+/** Maximum page size of /v1/changes. */
+export const MAX_EVENTS = 1000;
+
+/** Equal events that different nodes observed within this time are merged into one. */
+const MERGE_WINDOW_MILLIS = 15_000;
+const RELOAD_MILLIS = 2_000;
+/** Minimum time between reloads while the revision keeps changing. */
+const BUSY_MILLIS = 1_000;
+
+let lastRead = {request: '', revision: null, at: 0};
+
+/** Reloads the events if the filter or the revision has changed, or they are due. Returns false if no request was sent. */
+export async function loadHistory() {
+  if (state.route.page !== 'events') {
+    return false;
+  }
+  const query = changesQuery();
+  const request = `${callerName()} ${state.connection.origin} ${state.filter.reason} ${query}`;
+  const {revision} = state.connection;
+  const isRecent = performance.now() - lastRead.at < (revision === lastRead.revision ? RELOAD_MILLIS : BUSY_MILLIS);
+  if (request === lastRead.request && isRecent) {
+    return false;
+  }
+  lastRead = {request, revision, at: performance.now()};
+  const {namespace} = state.route;
+  try {
+    const [changes, observed] = await Promise.all([
+      showsChanges() ? get(state.connection.origin, `/v1/changes?${query}`) : {changes: [], next_page_token: ''},
+      loadClusterEvents(),
+    ]);
+    if (state.route.namespace !== namespace) {
+      return true;
+    }
+    if (changes.header) {
+      syncClock(changes.header);
+    }
+    state.history = merge(changes, observed);
+    state.historyError = '';
+  } catch (error) {
+    state.historyError = error.text ?? String(error);
+  }
+  return true;
+}
+
+function showsChanges() {
+  return state.filter.reason !== 'cluster' && !missingPermission('DISCOVER');
+}
+
+function changesQuery() {
+  const {service, instance, reason, within} = state.filter;
+  const query = new URLSearchParams({namespace: state.route.namespace, page_size: state.rows});
+  if (service.trim() !== '') {
+    query.set('service', service.trim());
+  }
+  if (instance.trim() !== '') {
+    query.set('instance_id', instance.trim());
+  }
+  if (reason !== '' && reason !== 'cluster') {
+    query.set('reasons', reason);
+  }
+  if (within !== '') {
+    // Rounded to ten seconds, so that the query does not change on every poll.
+    query.set('since_millis', Math.max(0, Math.floor((registryNow() - Number(within)) / 10_000) * 10_000));
+  }
+  return query;
+}
+
+/** Returns the cluster events of each reachable node, with times converted to the browser's clock. */
+async function loadClusterEvents() {
+  const responses = await Promise.allSettled(readableOrigins().map(origin => get(origin, '/v1/cluster-events', 2_000)));
+  return responses.filter(each => each.status === 'fulfilled').map(({value: {header, events, wall_millis: wall}}) => {
+    const offset = Date.now() - Number(wall);
+    return {node: header.node_id, events: events.map(event => ({...event, at: Number(event.wall_millis) + offset}))};
+  });
+}
+
+function merge({changes, next_page_token: more, oldest_revision: oldest, header}, observed) {
+  const clusterEvents = deduplicate(observed);
+  const clock = new WallClock(observed);
+  const rows = changes.map(change => ({change, ...clock.at(Number(change.registry_time_millis))}));
+  // Omits cluster events that are older than the last loaded change, because the changes between them are missing.
+  const end = more ? rows[rows.length - 1].at : 0;
+  const all = [...rows, ...clusterEvents.filter(event => event.at >= end).map(event => ({event, at: event.at}))];
+  const nodes = observed.map(each => ({node: each.node, since: Math.min(...each.events.map(event => event.at))}));
+  return {rows: all.sort((a, b) => b.at - a.at), more: Boolean(more), oldest, node: header?.node_id, nodes};
+}
+
+/** Merges the observations of one event by several nodes. */
+function deduplicate(observed) {
+  const all = observed.flatMap(({node, events}) => events.map(event => ({...event, by: [node]}))).sort((a, b) => a.at - b.at);
+  const merged = [];
+  for (const event of all) {
+    const same = merged.findLast(each => each.kind === event.kind && each.node_id === event.node_id && each.term === event.term
+        && each.held_service === event.held_service && (event.term !== '0' || event.at - each.at < MERGE_WINDOW_MILLIS));
+    if (same) {
+      same.by = [...new Set([...same.by, ...event.by])].sort();
+    } else {
+      merged.push(event);
+    }
+  }
+  return merged.map(event => ({...event, at: beforeNextElection(event, merged)}));
+}
+
+/** Orders the loss of a leader before the next election, even if a node observed it later. */
+function beforeNextElection({kind, term, at}, all) {
+  const next = kind.endsWith('LEADER_LOST') ? all.find(each => each.kind.endsWith('LEADER_ELECTED') && Number(each.term) > Number(term)) : undefined;
+  return next ? Math.min(at, next.at - 1) : at;
+}
+
+/** Converts registry time to wall-clock time. Registry time pauses without a leader, so leadership events serve as reference points. */
+class WallClock {
+  constructor(observed) {
+    this.marks = observed.flatMap(each => each.events)
+        .filter(event => event.kind.includes('LEADER'))
+        .map(event => ({registry: Number(event.registry_time_millis), at: event.at}))
+        .concat({registry: registryNow(), at: Date.now()})
+        .sort((a, b) => a.registry - b.registry || a.at - b.at);
+  }
+
+  /** Returns {at, atMost}. Before the first reference point, `atMost` is true and `at` is only an upper bound. */
+  at(registry) {
+    const later = this.marks.findIndex(mark => mark.registry > registry);
+    const next = this.marks[later] ?? {at: Date.now()};
+    if (later === 0) {
+      return {at: next.at - (next.registry - registry), atMost: true};
+    }
+    const before = this.marks[later < 0 ? this.marks.length - 1 : later - 1];
+    return {at: Math.min(next.at, before.at + registry - before.registry), atMost: false};
+  }
+}

@@ -1,0 +1,48 @@
+// The permissions of the user. Nodes enforce them and silently filter lists; the UI uses them only to explain why data is missing.
+import {state} from './state.js';
+
+export function callerName() {
+  return state.caller?.names.join(', ') || 'anonymous';
+}
+
+/** Returns true if the cluster enforces access control. */
+export function isEnforced() {
+  return state.caller?.mode === 'ACCESS_MODE_CLOSED';
+}
+
+/** Returns the user's rules that grant a verb. */
+export function rulesWith(verb) {
+  return (state.caller?.rules ?? []).filter(rule => rule.verbs.includes(`VERB_${verb}`));
+}
+
+/** Returns true if the user may manage tokens, which requires ADMIN even if access control is not enforced. */
+export function isAdmin() {
+  return rulesWith('ADMIN').length > 0;
+}
+
+/** Returns true if the user may read at least one service in any namespace. */
+export function mayDiscover() {
+  return !isEnforced() || rulesWith('DISCOVER').length > 0;
+}
+
+/** Returns the service patterns on which the user has a verb in the current namespace, or null if the verb is unrestricted. */
+export function allowedServices(verb) {
+  if (!isEnforced()) {
+    return null;
+  }
+  const patterns = rulesWith(verb).filter(rule => covers(rule.namespace || 'default', state.route.namespace)).map(rule => rule.service);
+  return patterns.includes('*') ? null : [...new Set(patterns)].sort();
+}
+
+/** Describes the permission that the user lacks on a service, or on all services of the current namespace. Returns '' if none is missing. */
+export function missingPermission(verb, service) {
+  const {namespace} = state.route;
+  const patterns = allowedServices(verb);
+  return patterns === null || patterns.some(pattern => service === undefined || covers(pattern, service))
+      ? ''
+      : `${callerName()} lacks ${verb} on ${service === undefined ? `the services of namespace ${namespace}` : `${namespace}/${service}`}`;
+}
+
+function covers(pattern, name) {
+  return pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
+}

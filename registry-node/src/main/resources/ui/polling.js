@@ -1,0 +1,179 @@
+// Polls the data that the watch does not deliver. A page polls only what it shows, and a hidden tab polls nothing.
+import {get, instancePath, servicePath} from './api.js';
+import {loadHistory} from './history.js';
+import {isAdmin, mayDiscover, missingPermission} from './permissions.js';
+import {recordAge, votersMissing} from './quorum.js';
+import {changed, resource, state, syncClock} from './state.js';
+import {readableOrigins} from './watch.js';
+
+/** Maximum number of instances of a service whose remaining lease time is loaded. */
+export const MAX_LEASES = 500;
+/** Maximum number of rows that the /v1/ui endpoints return. */
+export const MAX_RESULTS = 1_000;
+
+/** How often pollers check whether a request is due. It also limits the request rate while the user types. */
+const TICK_MILLIS = 250;
+/** A slow request is repeated only after this multiple of its duration, which limits the load on a large registry. */
+const SLOWDOWN = 10;
+const MAX_INTERVAL_MILLIS = 30_000;
+
+const sleepers = new Set();
+let refreshes = 0;
+
+export function startPolling() {
+  repeat(loadCaller, () => 10_000);
+  repeat(loadMembers, () => (state.route.page === 'cluster' ? 2_000 : 10_000));
+  repeat(() => state.authError === null && loadLeases(), () => 5_000);
+  repeat(() => state.authError === null && loadHistory(), () => TICK_MILLIS);
+  poll('namespaces', 10_000, () => mayDiscover() && '/v1/namespaces?page_size=1000&read.consistency=local');
+  poll('metrics', 10_000, ({page}) => page === 'cluster' && '/v1/ui/metrics');
+  poll('unhealthy', 2_000, ({page}) => page === 'cluster' && catalogQuery('unhealthy', {}));
+  poll('hosts', 3_000, ({page}) => page === 'hosts' && catalogQuery('hosts', {q: state.filter.text.trim(), unhealthy: state.filter.unhealthy}));
+  poll('search', 3_000, searchPath);
+  poll('overrides', 2_000, ({page, namespace}) => page === 'overrides' && !missingPermission('OPERATE')
+      && `/v1/overrides?${new URLSearchParams({namespace, page_size: 1000, 'read.consistency': 'local'})}`);
+  poll('grants', 10_000, ({page}) => page === 'tokens' && isAdmin() && '/v1/grants', loadGrants);
+  setInterval(() => document.hidden || changed(), 1_000); // updates relative times
+}
+
+/** Makes all pollers reload now, for example after navigation or a write. */
+export function refresh() {
+  refreshes++;
+  [...sleepers].forEach(wake => wake());
+}
+
+/** Returns the request path for the results that the current page shows, or false if it shows none. */
+export function searchPath({page, host}) {
+  const query = page === 'host' ? `host:"${host}"` : page === 'search' ? state.filter.text.trim() : '';
+  return query !== '' && catalogQuery('search', {q: query});
+}
+
+function catalogQuery(name, params) {
+  return mayDiscover() && `/v1/ui/${name}?${new URLSearchParams({...params, limit: Math.min(state.rows, MAX_RESULTS)})}`;
+}
+
+/** Keeps `state.resources[name]` up to date. `pathOf` returns the request path for a route, or false if the resource is not needed. */
+function poll(name, intervalMillis, pathOf, load = path => get(state.connection.origin, path, 10_000)) {
+  let last = {path: null, refreshes, dueAt: 0};
+  repeat(async () => {
+    const path = state.authError === null && state.caller !== undefined && pathOf(state.route);
+    if (!path || (path === last.path && refreshes === last.refreshes && performance.now() < last.dueAt)) {
+      return false;
+    }
+    const startedAt = performance.now();
+    last = {path, refreshes};
+    const result = await load(path).then(value => ({path, value, error: ''}), error => ({
+      path,
+      value: resource(name).path === path && !error.denied ? resource(name).value : null,
+      error: error.text ?? String(error),
+    }));
+    const now = performance.now();
+    last.dueAt = now + Math.min(MAX_INTERVAL_MILLIS, Math.max(intervalMillis, result.error ? 0 : SLOWDOWN * (now - startedAt)));
+    if (pathOf(state.route) === path) {
+      state.resources[name] = result;
+    } else {
+      last.path = null;
+    }
+    return true;
+  }, () => TICK_MILLIS);
+}
+
+/** Calls `load` forever, and renders after each call unless it returns false. */
+async function repeat(load, intervalMillis) {
+  for (;;) {
+    const before = refreshes;
+    if (!document.hidden && await load() !== false) {
+      changed();
+    }
+    if (refreshes === before) {
+      await sleep(intervalMillis());
+    }
+  }
+}
+
+function sleep(millis) {
+  return new Promise(resolve => {
+    const wake = () => {
+      clearTimeout(timer);
+      sleepers.delete(wake);
+      resolve();
+    };
+    const timer = setTimeout(wake, millis);
+    sleepers.add(wake);
+  });
+}
+
+async function loadCaller() {
+  try {
+    state.caller = await get(state.connection.origin, '/v1/whoami', 2_500);
+    // While the watch is reconnecting, the displayed instances are older than the data of the node.
+    if (state.connection.phase !== 'reconnecting') {
+      recordAge(state.caller.header);
+    }
+  } catch (error) {
+    state.caller = error.denied ? null : state.caller ?? null; // loadMembers reports the error
+  }
+}
+
+/** Loads the members. Any grant permits this, so a user who is denied must sign in. */
+async function loadMembers() {
+  try {
+    state.members = await membersFrom(state.connection.origin);
+    state.membersError = '';
+    state.authError = null;
+    syncClock(state.members.header);
+  } catch (error) {
+    state.authError = error.denied ? error : state.authError;
+    state.membersError = error.text ?? String(error);
+  }
+}
+
+/** Returns the members as a node reports them. If it sees no majority it may be partitioned, so the other nodes are queried too. */
+async function membersFrom(origin) {
+  const response = await get(origin, '/v1/members');
+  if (votersMissing(response.members) === 0) {
+    return response;
+  }
+  const others = await Promise.allSettled(readableOrigins().filter(each => each !== origin).map(each => get(each, '/v1/members', 2_500)));
+  return others.map(each => each.value).find(each => each && votersMissing(each.members) === 0) ?? response;
+}
+
+/** Loads all pages of grants. The result includes the last write from this page, even if another node serves the read. */
+async function loadGrants(path) {
+  const read = state.writtenRevision > (resource('grants').value?.revision ?? 0)
+      ? {'read.consistency': 'at_least', 'read.min_revision': state.writtenRevision}
+      : {'read.consistency': 'local'};
+  const grants = [];
+  let page = {next_page_token: ''};
+  do {
+    page = await get(state.connection.origin, `${path}?${new URLSearchParams({...read, page_token: page.next_page_token})}`);
+    grants.push(...page.grants);
+  } while (page.next_page_token !== '');
+  return {grants, revision: Number(page.header.revision)};
+}
+
+async function loadLeases() {
+  const {page, namespace, service, instanceId} = state.route;
+  if (service === undefined || missingPermission('DISCOVER', service)) {
+    return false;
+  }
+  const path = page === 'instance'
+      ? `${instancePath({namespace, service, instance_id: instanceId})}?`
+      : `${servicePath(namespace, service)}/instances?filter=all&limit=${MAX_LEASES}&`;
+  try {
+    const {header, instance, instances = [instance]} = await get(state.connection.origin, `${path}with_lease_state=true&read.consistency=local`);
+    syncClock(header);
+    state.leases = {
+      service: `${namespace}/${service}`,
+      byId: new Map(instances.map(each => [each.spec.key.instance_id, {
+        leaseId: each.lease_id,
+        remainingMillis: each.lease_remaining_millis === undefined ? null : Number(each.lease_remaining_millis),
+        readAt: Number(header.registry_time_millis),
+      }])),
+      error: '',
+    };
+  } catch (error) {
+    state.leases = {...state.leases, error: error.reason === 'INSTANCE_NOT_FOUND' ? '' : error.text ?? String(error)};
+  }
+  return true;
+}

@@ -1,0 +1,268 @@
+// Components that several pages share.
+import {el} from '../dom.js';
+import {duration, isWebAddress, number, plural, reason, status} from '../format.js';
+import {isEnforced} from '../permissions.js';
+import {to} from '../route.js';
+import {PAGE_ROWS, changed, originOf, registryNow, resource, state} from '../state.js';
+
+/** The [tone, icon, tooltip] of each instance and check status. The icon distinguishes them without relying on color. */
+const STATUS_STYLES = {
+  UP: ['good', '●'],
+  WARN: ['warn', '▲', 'A health check reports a warning. The instance still receives traffic.'],
+  STARTING: ['info', '◔'],
+  DRAINING: ['quiet', '◑'],
+  'OUT OF SERVICE': ['quiet', '○'],
+  DOWN: ['bad', '✕'],
+  LAPSED: ['bad', '◌', 'The lease has expired.'],
+  PASSING: ['good', '●'],
+  WARNING: ['warn', '▲'],
+  CRITICAL: ['critical', '✕'],
+};
+
+const STATUSES = ['UP', 'WARN', 'STARTING', 'DRAINING', 'OUT_OF_SERVICE', 'DOWN', 'LAPSED'].map(each => `EFFECTIVE_STATUS_${each}`);
+
+export function chip(value, count) {
+  const [tone, icon, title] = STATUS_STYLES[value] ?? ['quiet', '·'];
+  return el.span({class: `chip ${tone}`, title}, el.span({class: 'icon', 'aria-hidden': 'true'}, icon),
+      count === undefined ? null : el.b(null, number(count)), value);
+}
+
+export const statusChip = (value, count) => chip(status(value), count);
+
+export function badge(text, tone = 'quiet', title) {
+  return el.span({class: `badge ${tone}`, title}, text);
+}
+
+export function selfPreservationBadge() {
+  return badge('self-preservation', 'warn', 'Many leases expired at once, so the expired instances are still returned as healthy.');
+}
+
+/** Returns separate badges for the numbers of critical and warning health checks. */
+export function checkBadges({critical_checks: critical, warning_checks: warning}, criticalTitle, warningTitle) {
+  return [
+    critical > 0 ? badge(`✕ ${plural(critical, 'critical check')}`, 'critical', criticalTitle) : null,
+    warning > 0 ? badge(`▲ ${plural(warning, 'warning')}`, 'warn', warningTitle) : null,
+  ];
+}
+
+/** Returns a horizontal bar that shows `value` as a fraction of `max`. */
+function meter(label, value, max, tone) {
+  return el.span({class: `bar ${tone}-text`, role: 'meter', 'aria-label': label, 'aria-valuemin': 0, 'aria-valuemax': max, 'aria-valuenow': Math.round(value)},
+      el.span({style: {width: `${max === 0 ? 0 : Math.min(100, 100 * value / max)}%`}}));
+}
+
+/** Returns three table cells for a group of instances: the healthy count, a bar, and the counts by status. */
+export function healthCells(counts) {
+  const {total, healthy, statuses} = counts;
+  const tone = healthy === 0 ? 'bad' : statuses.EFFECTIVE_STATUS_UP === total ? 'good' : 'warn';
+  return [
+    el.td({class: `number right ${healthy < total ? `${tone}-text` : ''}`}, `${number(healthy)} / ${number(total)}`),
+    el.td({class: 'minor'}, meter('healthy instances', healthy, total, tone)),
+    el.td(null, el.span({class: 'chips'}, STATUSES.filter(each => statuses[each]).map(each => statusChip(each, statuses[each]))),
+        checkBadges({...counts, warning_checks: statuses.EFFECTIVE_STATUS_WARN ? 0 : counts.warning_checks})), // WARN already shows warnings
+  ];
+}
+
+/** Returns the counts by status as toggle buttons that filter the list. */
+export function statusFilter(statuses) {
+  const {status: selected} = state.filter;
+  return el.span({class: 'chips', role: 'group', 'aria-label': 'Filter by status'},
+      STATUSES.filter(each => statuses[each] || each === selected).map(each => el.button({
+        type: 'button',
+        class: 'chip-button',
+        'aria-pressed': String(each === selected),
+        onClick: () => setFilter('status', each === selected ? '' : each),
+      }, statusChip(each, statuses[each] ?? 0))));
+}
+
+/** Formats a registry time relative to now. */
+export function ago(millis) {
+  const elapsed = registryNow() - Number(millis);
+  return el.span({title: `Registry time ${millis} ms`}, elapsed < 1_000 ? 'just now' : `${duration(elapsed)} ago`);
+}
+
+export function lastChange({reason: value, modified_at_millis: modifiedAt}) {
+  return el.span({class: 'nowrap'}, reason(value), el.span({class: 'dim'}, ' ', ago(modifiedAt)));
+}
+
+/** Returns the remaining time of a lease, which counts down between two polls. */
+export function leaseRemaining(instance) {
+  const {namespace, service, instance_id: id} = instance.spec.key;
+  if (instance.spec.lease?.no_ttl) {
+    return el.span({class: 'dim'}, 'no TTL');
+  }
+  const lease = state.leases.service === `${namespace}/${service}` ? state.leases.byId.get(id) : undefined;
+  if (status(instance.status) === 'LAPSED') {
+    return el.span({class: 'lease bad-text'}, 'expired');
+  }
+  if (!lease || lease.leaseId !== instance.lease_id || lease.remainingMillis === null) {
+    return dash();
+  }
+  const remaining = Math.max(0, lease.remainingMillis - Math.max(0, registryNow() - lease.readAt));
+  const ttl = Number(instance.spec.lease.ttl_millis);
+  return el.span({class: 'lease'},
+      meter('remaining lease time', remaining, ttl, remaining < ttl / 3 ? 'warn' : 'good'),
+      el.span({class: 'number'}, duration(remaining)));
+}
+
+/** Returns the placeholder for a missing value. */
+export function dash() {
+  return el.span({class: 'dim'}, '–');
+}
+
+/** Returns an endpoint address, as a link only if its scheme is HTTP or HTTPS. */
+export function endpointText(uri) {
+  return isWebAddress(uri)
+      ? el.a({href: uri, rel: 'noopener noreferrer', target: '_blank', class: 'mono'}, uri)
+      : el.span({class: 'mono'}, uri);
+}
+
+export function instanceLink({namespace, service, instance_id: id}) {
+  return el.a({href: to('services', namespace, service, id), class: 'mono'}, id);
+}
+
+/** Returns the rows of the items that are currently shown. */
+export function visibleRows(items, toRow) {
+  return items.slice(0, state.rows).map(toRow);
+}
+
+/** Returns a button that shows more rows, or null if all `total` rows are shown. */
+export function moreButton(total, noun) {
+  const hidden = total - state.rows;
+  return hidden <= 0 ? null : el.p({class: 'more'},
+      el.button({type: 'button', onClick: showMore}, `Show ${Math.min(hidden, PAGE_ROWS)} more`),
+      el.span({class: 'dim'}, ` ${number(state.rows)} of ${number(total)} ${noun}`));
+}
+
+export function showMore() {
+  state.rows += PAGE_ROWS;
+  changed();
+}
+
+export function field(label, input) {
+  return el.label({class: 'field'}, el.span({class: 'label'}, label), input);
+}
+
+/** Returns a form field with a drop-down list of [value, text] options. */
+export function selectField(label, name, options, selected) {
+  return field(label, el.select({name}, options.map(([value, text]) => el.option({value, selected: value === selected}, text))));
+}
+
+/** Returns a text field that is bound to `state.filter[name]`. */
+export function filterField(name, label, placeholder) {
+  return field(label, el.input({
+    type: 'search',
+    value: state.filter[name],
+    placeholder,
+    spellcheck: false,
+    autocomplete: 'off',
+    onInput: event => setFilter(name, event.target.value),
+  }));
+}
+
+/** Returns a drop-down list of [value, text] options that is bound to `state.filter[name]`. */
+export function filterSelect(name, label, options) {
+  return field(label, el.select({
+    name,
+    value: state.filter[name],
+    onChange: event => setFilter(name, event.target.value),
+  }, options.map(([value, text]) => el.option({value}, text))));
+}
+
+export function unhealthyCheckbox() {
+  return el.label({class: 'check', title: 'Includes warnings'},
+      el.input({type: 'checkbox', checked: state.filter.unhealthy, onChange: event => setFilter('unhealthy', event.target.checked)}), 'Unhealthy only');
+}
+
+export function setFilter(name, value) {
+  state.filter[name] = value;
+  state.rows = PAGE_ROWS;
+  changed();
+}
+
+/** Returns true if any of the texts contains the filter, ignoring case. */
+export function matches(filter, ...texts) {
+  const needle = filter.trim().toLowerCase();
+  return needle === '' || texts.some(text => text.toLowerCase().includes(needle));
+}
+
+/** Returns the namespace selector. A namespace without instances is not listed, but can be opened by its URL. */
+export function namespaceField() {
+  const {page, namespace} = state.route;
+  const known = (resource('namespaces').value?.namespaces ?? []).map(each => each.namespace);
+  const all = [...new Set([...known, 'default', namespace])].sort();
+  return field('Namespace', el.select({
+    value: namespace,
+    onChange: event => {
+      location.hash = to(page, event.target.value);
+    },
+  }, all.map(each => el.option({value: each, selected: each === namespace}, each))));
+}
+
+/** Returns the placeholder for a list without rows. */
+export function empty(...children) {
+  return el.div({class: 'empty'}, ...children);
+}
+
+/** Renders a polled resource with `toView`, and shows its loading state and errors. */
+export function withResource(name, noun, toView) {
+  const {value, error} = resource(name);
+  return [
+    error ? el.p({class: 'notice warn'}, `Failed to load ${noun}: ${error}`) : null,
+    value?.timed_out ? el.p({class: 'notice warn'}, 'The query reached its time limit, so the results are incomplete.') : null,
+    value !== null ? toView(value) : error ? null : empty(`Loading ${noun}…`),
+  ];
+}
+
+/** Returns commands that register a first instance at this node. */
+export function registrationHint() {
+  const member = state.members?.members.find(each => originOf(each) === location.origin);
+  const [header, option] = isEnforced() ? [' -H "Authorization: Bearer $(cat FILE)"', ' --token-file FILE'] : ['', ''];
+  return el.div({class: 'hint'},
+      el.p(null, 'Register an instance with ', el.b(null, 'curl'), ':'),
+      el.pre(null, `curl ${location.origin}/register${header} -d '{"service":"orders","address":"http://10.0.0.7:8080"}'`),
+      el.p(null, 'Or register one and renew its lease until you press Ctrl+C:'),
+      el.pre(null, `registryctl register orders --id o1 --endpoint http://10.0.0.7:8080 --keep-alive${option}${member ? ` --address ${member.grpc_address}` : ''}`));
+}
+
+/** Returns the items in the order that the user selected for a table, or unchanged if no column is selected. */
+export function sorted(label, columns, items) {
+  const order = state.sort[label];
+  const by = order && columns[order.column]?.by;
+  return by ? [...items].sort((a, b) => compare(by(a), by(b)) * (order.descending ? -1 : 1)) : items;
+}
+
+function compare(a, b) {
+  return a === b ? 0 : a === undefined ? 1 : b === undefined ? -1 : a < b ? -1 : 1;
+}
+
+function headerCell(label, column, i) {
+  const text = column.text ?? column;
+  if (!column.by) {
+    return el.th({scope: 'col', class: column.class}, text);
+  }
+  const order = state.sort[label]?.column === i ? state.sort[label] : null;
+  return el.th({scope: 'col', class: column.class, 'aria-sort': order ? (order.descending ? 'descending' : 'ascending') : undefined},
+      el.button({
+        type: 'button',
+        class: 'sort',
+        onClick: () => {
+          state.sort[label] = {column: i, descending: order ? !order.descending : Boolean(column.descending)};
+          changed();
+        },
+      }, text, el.span({'aria-hidden': 'true', class: 'arrow'}, order ? (order.descending ? '▼' : '▲') : '')));
+}
+
+/**
+ * Returns a table. A column is a title or {text, class, by, descending}, where `by` returns the sort key and `descending` is the initial
+ * direction. On narrow screens each row becomes a card, so each cell is labelled with its column title.
+ */
+export function table(columns, rows, {label, pairs = false}) {
+  const titles = columns.map(column => column.text ?? column);
+  rows.forEach(row => row.props.children.flat().filter(Boolean).forEach((cell, i) => {
+    cell.props['data-label'] = titles[i];
+  }));
+  return el.div({class: 'scroll'}, el.table({'aria-label': label, class: pairs ? 'pairs' : undefined},
+      el.thead(null, el.tr(null, columns.map((column, i) => headerCell(label, column, i)))),
+      el.tbody(null, rows)));
+}

@@ -1,0 +1,72 @@
+// The search page. The node searches the instances of all namespaces, so the browser loads only the results.
+import {el} from '../dom.js';
+import {number, plural} from '../format.js';
+import {MAX_RESULTS, searchPath} from '../polling.js';
+import {currentWith, to} from '../route.js';
+import {resource, state} from '../state.js';
+import {acrossNamespaces} from './access.js';
+import {badge, checkBadges, dash, empty, endpointText, instanceLink, setFilter, showMore, statusChip, table, withResource} from './components.js';
+
+const EXAMPLES = [
+  ['payments canary', 'every word must occur in some field'],
+  ['service:pay', 'the service name contains "pay"'],
+  ['tag:canary', 'a tag contains "canary"'],
+  ['host:"10.0.0.7"', 'quotes match the whole value'],
+  ['address::8443', 'an address contains ":8443"'],
+  ['meta:version=2.4', 'the metadata key "version" has a value that contains "2.4"'],
+  ['id: zone: namespace: status:', 'the other fields'],
+];
+
+export function searchPage() {
+  return el.section(null,
+      el.header({class: 'page'}, el.h1({tabindex: -1}, 'Search')),
+      el.div({class: 'tools'}, el.label({class: 'field query'}, el.span({class: 'label'}, 'Search instances in all namespaces'), el.input({
+        type: 'search',
+        value: state.filter.text,
+        placeholder: 'Service, tag, host, address or metadata',
+        maxlength: 512,
+        spellcheck: false,
+        autocomplete: 'off',
+        onInput: ({target: {value}}) => {
+          setFilter('text', value);
+          history.replaceState(null, '', currentWith(value === '' ? {} : {q: value}));
+        },
+      }))),
+      acrossNamespaces(() => (state.filter.text.trim() === '' ? empty('Examples', examples()) : searchResults(empty('No instances match. Examples:', examples())))));
+}
+
+function examples() {
+  return el.dl({class: 'facts syntax'}, EXAMPLES.map(([query, meaning]) => [el.dt({class: 'mono'}, query), el.dd(null, meaning)]));
+}
+
+/** Returns the instances that match the query of the current page, or `none` if there are no matches. */
+export function searchResults(none) {
+  const {path} = resource('search');
+  return el.div({'aria-busy': String(path !== null && path !== searchPath(state.route))}, withResource('search', 'instances', ({instances, total}) => (total === 0 ? none : [
+    el.p({class: 'dim count', role: 'status'}, instances.length < total ? `First ${number(instances.length)} of ${plural(total, 'instance')}` : plural(total, 'instance')),
+    table([{text: 'Instance', class: 'clip'}, 'Service', 'Namespace', 'Status', {text: 'Address', class: 'clip'}, 'Zone', {text: state.route.page === 'host' ? 'Tags' : 'Tags and matches', class: 'clip'}],
+        instances.map(row), {label: 'Instances'}),
+    moreResults(instances.length < total, 'instances'),
+  ])));
+}
+
+function row(instance) {
+  const {namespace, service, instance_id: id, address, matches} = instance;
+  const tags = instance.tags.filter(tag => !matches.includes(tag));
+  return el.tr({key: `${namespace}/${service}/${id}`},
+      el.th({scope: 'row', class: 'clip', title: id}, instanceLink(instance)),
+      el.td(null, el.a({href: to('services', namespace, service)}, service)),
+      el.td(null, namespace),
+      el.td(null, statusChip(instance.status), checkBadges(instance)),
+      el.td({class: 'clip', title: address}, address === '' ? dash() : endpointText(address)),
+      el.td(null, instance.zone || dash()),
+      el.td({class: 'clip', title: [...matches, ...tags].join(', ')},
+          el.span({class: 'tags'}, matches.map(text => badge(text, 'accent')), tags.map(tag => badge(tag)))));
+}
+
+/** Returns a button that loads more rows from the node, a note if the limit is reached, or null if there are no more rows. */
+export function moreResults(hasMore, noun) {
+  return !hasMore ? null : el.p({class: 'more'}, state.rows < MAX_RESULTS
+      ? el.button({type: 'button', onClick: showMore}, 'Show more')
+      : el.span({class: 'dim'}, `Only the first ${number(MAX_RESULTS)} ${noun} are shown. Use a more specific search to find others.`));
+}

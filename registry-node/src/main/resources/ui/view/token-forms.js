@@ -1,0 +1,93 @@
+// The dialog forms that create and revoke tokens. dialog.js describes the structure of a form.
+import {ApiError, write} from '../api.js';
+import {el} from '../dom.js';
+import {sha256} from '../sha256.js';
+import {changed, state} from '../state.js';
+import {token} from '../token.js';
+import {field, selectField} from './components.js';
+
+const VERBS = {
+  DISCOVER: 'Look up and watch services',
+  REGISTER: 'Register, renew and deregister instances',
+  OPERATE: 'Set status overrides and end self-preservation',
+  ADMIN: 'Manage tokens and take backups. Requires * as the namespace and the service.',
+};
+const DAY_MILLIS = 86_400_000;
+const EXPIRIES = [['0', 'Never'], ...[1, 7, 30, 90, 365].map(days => [String(days * DAY_MILLIS), days === 1 ? 'In 1 day' : `In ${days} days`])];
+/** Maximum number of rules in a grant. */
+const MAX_RULES = 64;
+
+export const TOKEN_FORMS = {
+  createToken: {
+    title: 'Create token',
+    text: 'The token is generated in this browser and shown once. The registry stores only its hash.',
+    subject: () => null,
+    fields: tokenFields,
+    action: 'Create token',
+    submit: createToken,
+    success: ({name}) => `Created token ${name}`,
+  },
+  revoke: {
+    title: 'Revoke access',
+    text: 'Clients that use this identity immediately lose its permissions. A revoked token cannot be restored.',
+    subject: ({who}) => who,
+    fields: ({who}) => (state.caller?.names.includes(who) ? el.p({class: 'notice warn'}, 'You are signed in with this identity.') : null),
+    action: 'Revoke',
+    submit: ({who}) => write('POST', '/v1/grants:revoke', {who}),
+    success: ({who}) => `Revoked ${who}`,
+  },
+};
+
+async function createToken(values) {
+  const rules = ruleIndexes(values).map(i => ({
+    verbs: Object.keys(VERBS).filter(verb => values[`${verb}${i}`] === 'true').map(verb => `VERB_${verb}`),
+    namespace: values[`namespace${i}`].trim(),
+    service: values[`service${i}`].trim(),
+  }));
+  if (rules.some(rule => rule.verbs.length === 0)) {
+    throw new ApiError('Select at least one permission in each rule.');
+  }
+  const secret = [...crypto.getRandomValues(new Uint8Array(32))].map(byte => byte.toString(16).padStart(2, '0')).join('');
+  const text = `reg_${values.name}_${secret}`;
+  const creator = token();
+  const response = await write('POST', '/v1/grants',
+      {who: `token:${values.name}`, rules, note: values.note, expires_after_millis: values.expires, token_hash: sha256(text)});
+  if (token() === creator) {
+    state.newToken = {name: values.name, text};
+  }
+  return response;
+}
+
+function ruleIndexes({rules}) {
+  return Array.from({length: Math.min(MAX_RULES, Math.max(1, Number(rules) || 1))}, (_, i) => i);
+}
+
+function setRuleCount(count) {
+  state.dialog.values.rules = String(count);
+  changed();
+}
+
+function tokenFields(values) {
+  const rules = ruleIndexes(values);
+  return [
+    field('Name', el.input({name: 'name', required: true, maxlength: 64, pattern: '[A-Za-z0-9._\\-]+', title: 'Letters, digits, ".", "_" and "-"',
+      defaultValue: values.name ?? '', spellcheck: false, autocomplete: 'off'})),
+    rules.map(i => ruleFields(values, i)),
+    el.p({class: 'actions'},
+        el.button({type: 'button', disabled: rules.length === MAX_RULES, onClick: () => setRuleCount(rules.length + 1)}, 'Add rule'),
+        rules.length > 1 ? el.button({type: 'button', onClick: () => setRuleCount(rules.length - 1)}, 'Remove last rule') : null),
+    el.div({class: 'field-row'},
+        field('Description', el.input({name: 'note', maxlength: 255, defaultValue: values.note ?? '', autocomplete: 'off'})),
+        selectField('Expires', 'expires', EXPIRIES, values.expires)),
+  ];
+}
+
+function ruleFields(values, i) {
+  const pattern = {required: true, maxlength: 255, spellcheck: false, autocomplete: 'off', placeholder: 'name, prefix* or *'};
+  return el.fieldset({key: i}, el.legend({class: 'label'}, `Rule ${i + 1}`),
+      el.div({class: 'verbs'}, Object.entries(VERBS).map(([verb, title]) => el.label({class: 'check', title},
+          el.input({type: 'checkbox', name: `${verb}${i}`, defaultChecked: values[`${verb}${i}`] === 'true'}), verb))),
+      el.div({class: 'field-row'},
+          field('Namespace', el.input({...pattern, name: `namespace${i}`, defaultValue: values[`namespace${i}`] ?? 'default'})),
+          field('Service', el.input({...pattern, name: `service${i}`, defaultValue: values[`service${i}`] ?? ''}))));
+}
