@@ -121,7 +121,7 @@
   </build>
 
   <profiles>
-    <!-- Nearly all code here is generated: the lint build reuses the classes of the normal build and checks only the format. -->
+    <!-- Nearly all code here is generated: the lint build reuses the classes of the normal build, and checks only src/main/java. -->
     <profile>
       <id>lint</id>
       <activation>
@@ -136,6 +136,23 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
+              <!-- Before default-compile, which makes the normal classes the module's output again. -->
+              <execution>
+                <id>lint-handwritten</id>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>compile</goal>
+                </goals>
+                <configuration>
+                  <compileSourceRoots>
+                    <compileSourceRoot>${project.basedir}/src/main/java</compileSourceRoot>
+                  </compileSourceRoots>
+                  <outputDirectory>${project.basedir}/target/lint/classes</outputDirectory>
+                  <compilerArgs combine.children="append">
+                    <arg>${lint.error-prone} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=false -XepOpt:NullAway:AnnotatedPackages=io.serviceregistry.internal</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
               <execution>
                 <id>default-compile</id>
                 <configuration>
