@@ -18,7 +18,7 @@ class ReleasedCommandsTest {
     private static final Map<String, String> IN_JSON = Map.of(
             "report.Environment", "io.serviceregistry.bench.report.RunEnvironment",
             "report.Comparison", "io.serviceregistry.bench.report.PairedComparison",
-            "peer.Plan", "io.serviceregistry.bench.benchmark.compare.ComparePlan");
+            "peer.Plan", "io.serviceregistry.bench.benchmark.compare.ComparisonSettings");
 
     @Test
     void acceptsEveryReleasedCommandAndOption() {

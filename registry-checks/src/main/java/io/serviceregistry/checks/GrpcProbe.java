@@ -57,7 +57,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
                                 .gracefulShutdownTimeoutMillis(0)
                                 .build(),
                         new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()),
-                        new ConnectionFailureHandler(result));
+                        new ProbeConnectionErrorHandler(result));
         var opening = new Http2StreamChannelBootstrap(channel).open();
         opening.addListener(done -> {
             if (done.isSuccess()) {
@@ -69,7 +69,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the stream
     private void send(Channel stream, ProbeTarget target) {
         byte[] request = StringValue.of(service).toByteArray();
-        stream.pipeline().addLast(this, new ConnectionFailureHandler(result));
+        stream.pipeline().addLast(this, new ProbeConnectionErrorHandler(result));
         Http2Headers headers = new DefaultHttp2Headers()
                 .method("POST")
                 .scheme(target.tls() ? "https" : "http")

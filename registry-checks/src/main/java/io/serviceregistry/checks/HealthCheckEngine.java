@@ -49,7 +49,8 @@ public final class HealthCheckEngine implements AutoCloseable {
 
     /** Returns a prober that sends an HTTP/1.1 request. The address filter also applies to the target of each redirect. */
     public HealthProber http(ProbeTarget target, HttpProbeSpec request) {
-        return connector.prober(target, HttpProbe.protocol(new HttpHop(target, request, 0), connector.redirects()));
+        return connector.prober(
+                target, HttpProbe.protocol(new HttpRedirectHop(target, request, 0), connector.redirects()));
     }
 
     /** Returns a prober that passes if {@code grpc.health.v1.Health} reports SERVING. An empty service name means the whole server. */

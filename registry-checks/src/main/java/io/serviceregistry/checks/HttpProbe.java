@@ -25,7 +25,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     static final String USER_AGENT = "registry-check";
     static final int MAX_BODY_BYTES = 1 << 20;
 
-    private final HttpHop hop;
+    private final HttpRedirectHop hop;
     private final HttpProbeSpec spec;
     private final ProbeConnector.RedirectConnector redirects;
     private final ProbeFuture result;
@@ -38,7 +38,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean redirected;
     private int bodyBytes;
 
-    private HttpProbe(HttpHop hop, ProbeConnector.RedirectConnector redirects, ProbeFuture result) {
+    private HttpProbe(HttpRedirectHop hop, ProbeConnector.RedirectConnector redirects, ProbeFuture result) {
         this.hop = hop;
         this.spec = hop.request();
         this.redirects = redirects;
@@ -48,7 +48,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         this.found = expectedText.isEmpty();
     }
 
-    static ProbeConnector.Protocol protocol(HttpHop hop, ProbeConnector.RedirectConnector redirects) {
+    static ProbeConnector.Protocol protocol(HttpRedirectHop hop, ProbeConnector.RedirectConnector redirects) {
         return (channel, result) -> new HttpProbe(hop, redirects, result).sendRequest(channel, hop.target());
     }
 
@@ -65,7 +65,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
             headers.set("Content-Length", 0);
         }
         ProbeTls.addTo(channel, target, spec.headers(), "http/1.1");
-        channel.pipeline().addLast(new HttpRequestEncoder(), this, new ConnectionFailureHandler(result));
+        channel.pipeline().addLast(new HttpRequestEncoder(), this, new ProbeConnectionErrorHandler(result));
         channel.writeAndFlush(request).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
     }
 
@@ -77,7 +77,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         try {
             response.read(bytes);
         } catch (ProtocolException e) {
-            result.complete(ProbeResult.critical(ConnectionErrorText.OTHER_PROTOCOL));
+            result.complete(ProbeResult.critical(ProbeErrorFormatter.OTHER_PROTOCOL));
             return;
         }
         if (!response.hasHead()) {
@@ -116,11 +116,12 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
         redirected = true;
         var unused = context.close();
         String output = "HTTP " + response.status();
-        HttpHop next = hop.follow(response.status(), response.location()).orElse(null);
+        HttpRedirectHop next =
+                hop.follow(response.status(), response.location()).orElse(null);
         if (next == null) {
             result.complete(ProbeResult.critical(output + " without a valid Location"));
-        } else if (next.redirects() > HttpHop.MAX_REDIRECTS) {
-            result.complete(ProbeResult.critical(output + " after " + HttpHop.MAX_REDIRECTS + " redirects"));
+        } else if (next.redirects() > HttpRedirectHop.MAX_REDIRECTS) {
+            result.complete(ProbeResult.critical(output + " after " + HttpRedirectHop.MAX_REDIRECTS + " redirects"));
         } else {
             result.setProgress(output);
             redirects.follow(next.target(), protocol(next, redirects), result);

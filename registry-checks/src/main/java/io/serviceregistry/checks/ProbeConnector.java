@@ -63,7 +63,7 @@ final class ProbeConnector {
         private final Map<String, ProbeHostResolver.Host> hosts = new ConcurrentHashMap<>();
 
         void follow(ProbeTarget target, Protocol protocol, ProbeFuture result) {
-            if (hosts.size() > HttpHop.MAX_REDIRECTS) {
+            if (hosts.size() > HttpRedirectHop.MAX_REDIRECTS) {
                 hosts.clear();
             }
             Attempt attempt = new Attempt(loops.next(), target, protocol, result, true);
@@ -125,7 +125,7 @@ final class ProbeConnector {
                         @Override
                         public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
                             if (equals(context.pipeline().last())) {
-                                result.complete(ProbeResult.critical(ConnectionErrorText.of(failure)));
+                                result.complete(ProbeResult.critical(ProbeErrorFormatter.of(failure)));
                             } else {
                                 context.fireExceptionCaught(failure); // the protocol may already have a result
                             }
@@ -140,7 +140,7 @@ final class ProbeConnector {
                 if (!done.isSuccess()) {
                     String name = redirected ? "the target of a redirect" : target.authority();
                     step(() -> connect(
-                            addresses, "cannot connect to " + name + ": " + ConnectionErrorText.of(done.cause())));
+                            addresses, "cannot connect to " + name + ": " + ProbeErrorFormatter.of(done.cause())));
                 }
             });
         }

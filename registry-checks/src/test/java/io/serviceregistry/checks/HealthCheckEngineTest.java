@@ -224,7 +224,7 @@ class HealthCheckEngineTest {
 
     @Test
     void aRedirectIsCriticalIfItLoopsOrLeadsNowhere() throws IOException {
-        String[] loop = Collections.nCopies(HttpHop.MAX_REDIRECTS + 1, redirect(302, "/"))
+        String[] loop = Collections.nCopies(HttpRedirectHop.MAX_REDIRECTS + 1, redirect(302, "/"))
                 .toArray(String[]::new);
         assertThat(probeWithResponses(HttpProbeSpec.get(""), loop))
                 .isEqualTo(ProbeResult.critical("HTTP 302 after 9 redirects"));
@@ -409,7 +409,7 @@ class HealthCheckEngineTest {
     private ProbeFuture afterHeaders(HttpProbeSpec spec) {
         ProbeFuture result = new ProbeFuture();
         EmbeddedChannel channel = new EmbeddedChannel();
-        HttpProbe.protocol(new HttpHop(target(), spec, 0), null).start(channel, result);
+        HttpProbe.protocol(new HttpRedirectHop(target(), spec, 0), null).start(channel, result);
         channel.writeInbound(Unpooled.copiedBuffer(OK, UTF_8));
         channel.releaseOutbound();
         return result;

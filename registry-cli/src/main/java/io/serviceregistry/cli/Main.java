@@ -24,14 +24,14 @@ public final class Main {
         // The agent needs the event loops: if it exits for a restart, its client stays open. All other commands have
         // closed theirs.
         if (!List.of(args).contains("agent")) {
-            GrpcEventLoops.stop();
+            GrpcEventLoopShutdown.stop();
         }
         System.exit(exitCode);
     }
 
     /** Runs one command and returns its exit code. */
     static int run(String... args) {
-        LibraryDefaults.configure();
+        CliLibrarySettings.configure();
         Map<String, String> environment = environment();
         ProcessContext context = new ProcessContext(
                 environment,

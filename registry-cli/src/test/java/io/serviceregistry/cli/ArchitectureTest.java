@@ -18,7 +18,8 @@ class ArchitectureTest {
     static final ArchRule onlyThePublicClientCallsNodes = noClasses()
             .that()
             .doNotBelongToAnyOf(
-                    StubNode.class, GrpcEventLoops.class) // used only for startup and exit, and call no node
+                    StubGrpcServer.class,
+                    GrpcEventLoopShutdown.class) // used only for startup and exit, and call no node
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.grpc..", "io.serviceregistry.proto..", "io.serviceregistry.client.internal..")

@@ -1,6 +1,6 @@
 package io.serviceregistry.client;
 
-import io.serviceregistry.client.internal.UnsharedSortedMap;
+import io.serviceregistry.client.internal.FrozenSortedMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +21,12 @@ public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> i
 
     public WatchedInstances {
         instances = Collections.unmodifiableSortedMap(
-                instances instanceof UnsharedSortedMap ? instances : new TreeMap<>(instances));
+                instances instanceof FrozenSortedMap ? instances : new TreeMap<>(instances));
     }
 
     /** Returns a snapshot that contains a copy of the given instances. */
     public static WatchedInstances copyOf(long revision, Map<InstanceKey, Instance> instances) {
-        return new WatchedInstances(revision, new UnsharedSortedMap<>(instances));
+        return new WatchedInstances(revision, new FrozenSortedMap<>(instances));
     }
 
     /** Returns the instances of all watched services, sorted by service and instance id. */

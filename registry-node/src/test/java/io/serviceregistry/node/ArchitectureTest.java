@@ -269,7 +269,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackage(NODE + "metrics..")
             .and()
-            .doNotHaveFullyQualifiedName(NODE + "protocol.http.HttpFlags") // disables Armeria's own meters
+            .doNotHaveFullyQualifiedName(NODE + "protocol.http.ArmeriaFlags") // disables Armeria's own meters
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.micrometer..", "io.prometheus..")
@@ -333,7 +333,8 @@ class ArchitectureTest {
             .orShould()
             .dependOnClassesThat()
             .haveNameMatching(".*\\.(WatchHub|ChangeFeed|ChangeLog|LocalCatalogSource)")
-            .because("a protocol adapter translates and decides nothing, and reads the catalog through CatalogSource");
+            .because(
+                    "a protocol adapter translates and decides nothing, and reads the catalog through CatalogReadSource");
 
     @ArchTest
     static final ArchRule aNodeStartsNoProcesses = noClasses()

@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.benchmark;
 
-import io.serviceregistry.bench.cluster.DirectoryTree;
+import io.serviceregistry.bench.cluster.DirectoryDeleter;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.report.RunEnvironment;
 import io.serviceregistry.testkit.NodeJvmCommand;
@@ -71,7 +71,7 @@ public abstract class BenchmarkCommand implements Callable<Integer> {
                 return 1;
             }
         }
-        DirectoryTree.delete(cluster.directory());
+        DirectoryDeleter.delete(cluster.directory());
         return 0;
     }
 

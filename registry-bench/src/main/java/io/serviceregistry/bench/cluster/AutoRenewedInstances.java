@@ -45,7 +45,7 @@ public final class AutoRenewedInstances implements AutoCloseable {
     private final List<Registration> registrations = new ArrayList<>();
     private final List<InstanceWatch> watches = new ArrayList<>();
     private final Map<InstanceKey, InitialState> initialStates = new HashMap<>();
-    private final ConcurrentLinkedQueue<Violation> watchViolations = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<GuaranteeViolation> watchViolations = new ConcurrentLinkedQueue<>();
 
     /**
      * @param name the prefix of the service names, to which a number is appended
@@ -125,7 +125,7 @@ public final class AutoRenewedInstances implements AutoCloseable {
     private void onChanges(InstanceChanges changes) {
         changes.events().stream()
                 .filter(event -> LOSS_REASONS.contains(event.reason()))
-                .forEach(event -> watchViolations.add(new Violation(
+                .forEach(event -> watchViolations.add(new GuaranteeViolation(
                         "NoEarlyExpiry",
                         "a watch reported " + event.key() + ' ' + event.reason() + " at revision " + event.revision()
                                 + ", although its client renews it")));
@@ -157,14 +157,14 @@ public final class AutoRenewedInstances implements AutoCloseable {
     }
 
     /** Returns the lease losses that the clients have detected since checking started, and those that the watches have reported. */
-    public List<Violation> violations() {
-        List<Violation> violations = new ArrayList<>(watchViolations);
+    public List<GuaranteeViolation> violations() {
+        List<GuaranteeViolation> violations = new ArrayList<>(watchViolations);
         for (Registration handle : registrations) {
             InitialState initial = initial(handle.spec().key());
             long recoveries = handle.counters().recoveries() - initial.recoveries();
             long reRegistrations = handle.counters().reRegistrations() - initial.reRegistrations();
             if (recoveries + reRegistrations > 0 || handle.state().isFinal()) {
-                violations.add(new Violation(
+                violations.add(new GuaranteeViolation(
                         "NoEarlyExpiry",
                         handle.spec().key() + ", which the client library renews, expired " + recoveries
                                 + " times and had to register again " + reRegistrations + " times; it is "
@@ -177,15 +177,15 @@ public final class AutoRenewedInstances implements AutoCloseable {
     /**
      * Returns a violation for each instance that is missing on a node, has a different lease there, or has expired since checking started.
      */
-    public List<Violation> verify(String node, Map<InstanceKey, Instance> stored) {
-        List<Violation> violations = new ArrayList<>();
+    public List<GuaranteeViolation> verify(String node, Map<InstanceKey, Instance> stored) {
+        List<GuaranteeViolation> violations = new ArrayList<>();
         initialStates.forEach((key, initial) -> {
             Instance instance = stored.get(key);
             if (instance == null || instance.getLeaseId() != initial.leaseId()) {
-                violations.add(new Violation(
+                violations.add(new GuaranteeViolation(
                         "AckedMeansDurable", node + " does not have " + key + " with lease " + initial.leaseId()));
             } else if (instance.getLapses() > initial.expiries()) {
-                violations.add(new Violation(
+                violations.add(new GuaranteeViolation(
                         "NoEarlyExpiry",
                         node + " counts " + (instance.getLapses() - initial.expiries()) + " expiries of " + key
                                 + ", which the client library renews"));

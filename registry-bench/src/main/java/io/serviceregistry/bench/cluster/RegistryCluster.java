@@ -102,7 +102,7 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Waits until a node is ready and returns its status. */
     public StatusResponse status(String id) {
-        return NodePoller.untilReady(address(id), operator);
+        return ServerReadinessPoller.untilReady(address(id), operator);
     }
 
     /** Returns the certificates, or empty if TLS is off. */
@@ -134,9 +134,9 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Permits a token to register and discover. Waits until the cluster's feature level supports grants. */
     public void authorize(GeneratedToken token) {
-        NodePoller.untilSuccess(addresses().get(0), operator, NodePoller.INTERVAL, channel -> {
+        ServerReadinessPoller.untilSuccess(addresses().get(0), operator, ServerReadinessPoller.INTERVAL, channel -> {
             var unused = AccessServiceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(NodePoller.DEADLINE)
+                    .withDeadlineAfter(ServerReadinessPoller.DEADLINE)
                     .setGrant(token.grant("*"));
         });
     }
@@ -158,6 +158,6 @@ public final class RegistryCluster extends NodeProcesses {
 
     /** Deletes the data directory of a stopped node. */
     public void wipe(String id) {
-        DirectoryTree.delete(dataDirectory(id));
+        DirectoryDeleter.delete(dataDirectory(id));
     }
 }

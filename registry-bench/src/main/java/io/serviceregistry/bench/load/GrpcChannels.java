@@ -23,7 +23,7 @@ public final class GrpcChannels implements AutoCloseable {
      * Event loops for these channels only, as many as in gRPC's default group. All channels of the process would share the default group,
      * so the calls of one load would delay those of another.
      */
-    private final EventLoopGroup eventLoops = BackgroundThreads.eventLoops(0);
+    private final EventLoopGroup eventLoops = DaemonThreadFactories.eventLoops(0);
 
     /** Creates plaintext channels to {@code host:port} addresses. Each connects on first use. */
     public GrpcChannels(List<String> addresses, int perNode) {

@@ -15,10 +15,10 @@ public final class InstancePreloader {
      *
      * @throws IllegalStateException if a registration fails, because that would leave a gap in the names
      */
-    public static long[] register(LoadTarget target, InstanceNames names, int instances) {
+    public static long[] register(LoadTarget target, InstanceNameGenerator names, int instances) {
         long[] leases = new long[instances];
         AtomicInteger granted = new AtomicInteger();
-        List<LoadCaller> callers = IntStream.range(0, Math.min(CALLERS, instances))
+        List<SimulatedLoadClient> callers = IntStream.range(0, Math.min(CALLERS, instances))
                 .mapToObj(i -> target.registerCaller(i, names, leaseId -> leases[granted.getAndIncrement()] = leaseId))
                 .toList();
         LoadDriver.preload(callers, instances);

@@ -55,7 +55,7 @@ public final class LoadDriver implements AutoCloseable {
     private boolean stopsOnFailure;
 
     /** Creates a driver whose phases start now. It makes no calls yet. */
-    LoadDriver(List<LoadCaller> callers, double perSecond, LoadPhases phases, LongSupplier clock) {
+    LoadDriver(List<SimulatedLoadClient> callers, double perSecond, LoadPhases phases, LongSupplier clock) {
         long startNanos = clock.getAsLong();
         this.schedule = perSecond > 0 ? new FixedRateSchedule(startNanos, perSecond) : null;
         this.untilNanos = startNanos + phases.total().toNanos();
@@ -65,31 +65,32 @@ public final class LoadDriver implements AutoCloseable {
     }
 
     /** Runs the warm-up and the measurement, and blocks until the last call has completed. */
-    public static LoadResult run(List<LoadCaller> callers, double perSecond, LoadPhases phases) {
+    public static LoadResult run(List<SimulatedLoadClient> callers, double perSecond, LoadPhases phases) {
         return new LoadDriver(callers, perSecond, phases, System::nanoTime).run();
     }
 
     /** Like {@link #run}, but on a new thread. */
-    public static CompletableFuture<LoadResult> start(List<LoadCaller> callers, double perSecond, LoadPhases phases) {
-        return BackgroundThreads.supply("load-driver", () -> run(callers, perSecond, phases));
+    public static CompletableFuture<LoadResult> start(
+            List<SimulatedLoadClient> callers, double perSecond, LoadPhases phases) {
+        return DaemonThreadFactories.supply("load-driver", () -> run(callers, perSecond, phases));
     }
 
     /** Starts a load on a new thread. It runs until the returned driver is closed. */
-    public static LoadDriver startUntilClosed(List<LoadCaller> callers, double perSecond) {
+    public static LoadDriver startUntilClosed(List<SimulatedLoadClient> callers, double perSecond) {
         LoadDriver driver = new LoadDriver(callers, perSecond, UNTIMED, System::nanoTime);
-        BackgroundThreads.named("load-driver").newThread(driver::pace).start();
+        DaemonThreadFactories.named("load-driver").newThread(driver::pace).start();
         return driver;
     }
 
     /** Makes a fixed number of calls, and blocks until the last has completed. */
-    public static void runCalls(List<LoadCaller> callers, double perSecond, long calls) {
+    public static void runCalls(List<SimulatedLoadClient> callers, double perSecond, long calls) {
         LoadDriver driver = new LoadDriver(callers, perSecond, UNTIMED, System::nanoTime);
         driver.maxCalls = calls;
         driver.run();
     }
 
     /** Makes a fixed number of calls in a closed loop. Stops and throws {@link IllegalStateException} if one fails. */
-    public static void preload(List<LoadCaller> callers, long calls) {
+    public static void preload(List<SimulatedLoadClient> callers, long calls) {
         LoadDriver driver = new LoadDriver(callers, CLOSED_LOOP, UNTIMED, System::nanoTime);
         driver.maxCalls = calls;
         driver.stopsOnFailure = true;
@@ -179,12 +180,12 @@ public final class LoadDriver implements AutoCloseable {
     }
 
     /** A caller and its current call. The transport's synchronization makes the fields visible to the callback. */
-    private final class Slot implements LoadCaller.Completion {
-        private final LoadCaller caller;
+    private final class Slot implements SimulatedLoadClient.Completion {
+        private final SimulatedLoadClient caller;
         private long number;
         private long dueNanos;
 
-        Slot(LoadCaller caller) {
+        Slot(SimulatedLoadClient caller) {
             this.caller = caller;
         }
 

@@ -23,7 +23,7 @@ public interface LoadTarget extends AutoCloseable {
      * @param index the number of the caller, which selects the node
      * @param leases receives the id of each granted lease, on any thread
      */
-    LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases);
+    SimulatedLoadClient registerCaller(int index, InstanceNameGenerator names, LongConsumer leases);
 
     /**
      * Returns a new stream for lease renewals.
@@ -37,7 +37,7 @@ public interface LoadTarget extends AutoCloseable {
      *
      * @param services the number of services to choose from, starting with the first in {@code names}
      */
-    LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode readMode);
+    SimulatedLoadClient lookupCaller(int index, InstanceNameGenerator names, int services, ReadMode readMode);
 
     @Override
     void close();
@@ -45,6 +45,6 @@ public interface LoadTarget extends AutoCloseable {
     /** A stream on which leases are renewed, shared by several callers. */
     interface RenewalStream {
         /** Returns a caller that renews all of the given leases with one message per call. */
-        LoadCaller renewCaller(long[] leaseIds);
+        SimulatedLoadClient renewCaller(long[] leaseIds);
     }
 }

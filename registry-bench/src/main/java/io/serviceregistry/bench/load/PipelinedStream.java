@@ -22,7 +22,8 @@ public final class PipelinedStream<Q, R> {
     private @Nullable ActiveCall active; // guarded by this
 
     /** A request that awaits its response. */
-    private record Pending<R>(LoadCaller.Completion completion, BiConsumer<R, LoadCaller.Completion> onResponse) {}
+    private record Pending<R>(
+            SimulatedLoadClient.Completion completion, BiConsumer<R, SimulatedLoadClient.Completion> onResponse) {}
 
     /** Creates a stream that is opened by its first request. */
     public PipelinedStream(Channel channel, MethodDescriptor<Q, R> method) {
@@ -31,7 +32,7 @@ public final class PipelinedStream<Q, R> {
     }
 
     /** Returns a caller that sends the same request in each call. {@code onResponse} must complete the call. */
-    public LoadCaller caller(Q request, BiConsumer<R, LoadCaller.Completion> onResponse) {
+    public SimulatedLoadClient caller(Q request, BiConsumer<R, SimulatedLoadClient.Completion> onResponse) {
         return completion -> send(request, new Pending<>(completion, onResponse));
     }
 
@@ -74,7 +75,7 @@ public final class PipelinedStream<Q, R> {
 
         @Override
         public void onError(Throwable failure) {
-            failPending(FailureReasons.reason(failure));
+            failPending(GrpcErrorDetailsReader.reason(failure));
         }
 
         @Override

@@ -60,7 +60,7 @@ public final class RegistryLoadTarget implements LoadTarget {
     }
 
     @Override
-    public LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases) {
+    public SimulatedLoadClient registerCaller(int index, InstanceNameGenerator names, LongConsumer leases) {
         Channel channel = channels.forIndex(index);
         String client = UUID.randomUUID().toString();
         AtomicLong lastSequence = new AtomicLong();
@@ -72,7 +72,7 @@ public final class RegistryLoadTarget implements LoadTarget {
                             .setSequence(sequence)
                             .setLowestUnanswered(sequence)
                             .setIssuedAtMillis(registryTimeMillis.get()))
-                    .setInstance(SampleInstance.of(names.next()).setLease(lease))
+                    .setInstance(BenchmarkInstanceData.of(names.next()).setLease(lease))
                     .build();
             UnaryCalls.call(channel, RegistrationServiceGrpc.getRegisterMethod(), request, completion, response -> {
                 observe(response.getHeader());
@@ -102,7 +102,7 @@ public final class RegistryLoadTarget implements LoadTarget {
     }
 
     @Override
-    public LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode freshness) {
+    public SimulatedLoadClient lookupCaller(int index, InstanceNameGenerator names, int services, ReadMode freshness) {
         ReadOptions.Builder read = ReadOptions.newBuilder();
         switch (freshness) {
             case LINEARIZABLE -> read.setConsistency(Consistency.CONSISTENCY_LINEARIZABLE);

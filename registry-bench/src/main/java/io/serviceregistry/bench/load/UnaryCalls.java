@@ -25,13 +25,13 @@ public final class UnaryCalls {
             Channel channel,
             MethodDescriptor<Q, R> method,
             Q request,
-            LoadCaller.Completion completion,
+            SimulatedLoadClient.Completion completion,
             Consumer<R> onResponse) {
         call(
                 newCall(channel, method),
                 request,
                 onResponse,
-                failure -> completion.onFailure(FailureReasons.reason(failure)));
+                failure -> completion.onFailure(GrpcErrorDetailsReader.reason(failure)));
     }
 
     /** Starts a call with the default deadline. */

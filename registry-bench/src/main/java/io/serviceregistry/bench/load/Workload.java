@@ -44,7 +44,7 @@ public enum Workload {
 
     /** Returns the number of instances that must be registered before the callers of this workload start. */
     public int initialInstances(Size size) {
-        int read = size.services() * InstanceNames.PER_SERVICE;
+        int read = size.services() * InstanceNameGenerator.PER_SERVICE;
         int renewed = size.callers() * size.leasesPerMessage();
         return switch (this) {
             case REGISTER -> 0;
@@ -55,7 +55,7 @@ public enum Workload {
     }
 
     /** Registers the initial instances, and creates the callers of this workload. */
-    public List<LoadCaller> prepare(LoadTarget target, Size size, InstanceNames names) {
+    public List<SimulatedLoadClient> prepare(LoadTarget target, Size size, InstanceNameGenerator names) {
         return callers(target, size, names, InstancePreloader.register(target, names, initialInstances(size)));
     }
 
@@ -65,7 +65,7 @@ public enum Workload {
      * @param names the generator that named the initial instances; it also names new registrations
      * @param leases the lease ids of the initial instances
      */
-    public List<LoadCaller> callers(LoadTarget target, Size size, InstanceNames names, long[] leases) {
+    public List<SimulatedLoadClient> callers(LoadTarget target, Size size, InstanceNameGenerator names, long[] leases) {
         List<RenewalStream> streams = new ArrayList<>();
         if (this == RENEW || this == MIXED) {
             for (int i = 0; i < Math.min(size.streams(), size.callers()); i++) {
@@ -77,20 +77,25 @@ public enum Workload {
                 .toList();
     }
 
-    private LoadCaller caller(
-            LoadTarget target, Size size, InstanceNames names, long[] leases, List<RenewalStream> streams, int index) {
+    private SimulatedLoadClient caller(
+            LoadTarget target,
+            Size size,
+            InstanceNameGenerator names,
+            long[] leases,
+            List<RenewalStream> streams,
+            int index) {
         return switch (this) {
             case REGISTER -> target.registerCaller(index, names, leaseId -> {});
             case RENEW -> renewing(size, leases, streams, index);
             case DISCOVER -> target.lookupCaller(index, names, size.services(), size.readMode());
             case MIXED -> {
-                LoadCaller renewing = renewing(size, leases, streams, index);
-                LoadCaller reading = target.lookupCaller(index, names, size.services(), size.readMode());
-                LoadCaller registering = target.registerCaller(index, names, leaseId -> {});
+                SimulatedLoadClient renewing = renewing(size, leases, streams, index);
+                SimulatedLoadClient reading = target.lookupCaller(index, names, size.services(), size.readMode());
+                SimulatedLoadClient registering = target.registerCaller(index, names, leaseId -> {});
                 SplittableRandom random = new SplittableRandom(size.seed() ^ index);
                 yield completion -> {
                     int drawn = random.nextInt(MIX);
-                    LoadCaller next =
+                    SimulatedLoadClient next =
                             drawn < MIX_RENEWALS ? renewing : drawn < MIX_RENEWALS + MIX_READS ? reading : registering;
                     next.call(completion);
                 };
@@ -98,7 +103,7 @@ public enum Workload {
         };
     }
 
-    private static LoadCaller renewing(Size size, long[] leases, List<RenewalStream> streams, int index) {
+    private static SimulatedLoadClient renewing(Size size, long[] leases, List<RenewalStream> streams, int index) {
         int from = index * size.leasesPerMessage();
         return streams.get(index % streams.size())
                 .renewCaller(Arrays.copyOfRange(leases, from, from + size.leasesPerMessage()));

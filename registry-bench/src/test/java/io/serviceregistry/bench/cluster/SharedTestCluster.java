@@ -24,7 +24,7 @@ public final class SharedTestCluster implements AutoCloseable {
     @Override
     public void close() {
         cluster.close();
-        DirectoryTree.delete(directory);
+        DirectoryDeleter.delete(directory);
     }
 
     private static Path temporaryDirectory() {

@@ -33,7 +33,7 @@ class LoadClusterTest {
         Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(() -> {
             channel.resetConnectBackoff();
             try (LoadTarget target = target()) {
-                InstancePreloader.register(target, new InstanceNames("probe"), 3);
+                InstancePreloader.register(target, new InstanceNameGenerator("probe"), 3);
             }
         });
     }
@@ -46,9 +46,9 @@ class LoadClusterTest {
     @Test
     void countedRegistrationsMatchTheInstances() {
         long before = instances();
-        InstanceNames names = new InstanceNames("register");
+        InstanceNameGenerator names = new InstanceNameGenerator("register");
         try (LoadTarget target = target()) {
-            List<LoadCaller> callers = Workload.REGISTER.callers(target, size(16, 1), names, new long[0]);
+            List<SimulatedLoadClient> callers = Workload.REGISTER.callers(target, size(16, 1), names, new long[0]);
 
             LoadResult open = hundredCalls(callers);
             LoadResult closed = LoadDriver.run(
@@ -74,16 +74,16 @@ class LoadClusterTest {
 
     private static void renewalsAreCounted(int callersCount, int leasesPerMessage) {
         Workload.Size size = size(callersCount, leasesPerMessage);
-        InstanceNames names = new InstanceNames("renew-" + leasesPerMessage);
+        InstanceNameGenerator names = new InstanceNameGenerator("renew-" + leasesPerMessage);
         try (LoadTarget target = target()) {
             long[] leases = InstancePreloader.register(target, names, Workload.RENEW.initialInstances(size));
-            List<LoadCaller> callers = Workload.RENEW.callers(target, size, names, leases);
+            List<SimulatedLoadClient> callers = Workload.RENEW.callers(target, size, names, leases);
 
             LoadResult result = hundredCalls(callers);
 
             assertThat(result.items()).isPositive().isEqualTo(result.calls() * leasesPerMessage);
             long renewals = 0;
-            for (int service = 0; service * InstanceNames.PER_SERVICE < leases.length; service++) {
+            for (int service = 0; service * InstanceNameGenerator.PER_SERVICE < leases.length; service++) {
                 renewals += discover(names.service(service)).getInstancesList().stream()
                         .mapToLong(instance -> instance.getRenewals())
                         .sum();
@@ -96,11 +96,12 @@ class LoadClusterTest {
     @Test
     void lookupsFindTheInstancesAtEveryConsistencyLevel() {
         Workload.Size population = size(4, 1);
-        InstanceNames names = new InstanceNames("discover");
+        InstanceNameGenerator names = new InstanceNameGenerator("discover");
         try (LoadTarget target = target()) {
             InstancePreloader.register(target, names, Workload.DISCOVER.initialInstances(population));
             for (ReadMode freshness : List.of(ReadMode.LINEARIZABLE, ReadMode.AT_LEAST)) {
-                List<LoadCaller> callers = Workload.DISCOVER.callers(target, size(freshness), names, new long[0]);
+                List<SimulatedLoadClient> callers =
+                        Workload.DISCOVER.callers(target, size(freshness), names, new long[0]);
 
                 LoadResult result = hundredCalls(callers);
 
@@ -116,10 +117,10 @@ class LoadClusterTest {
     @Test
     void mixedOpenLoopMakesAllScheduledCalls() {
         Workload.Size size = size(32, 1);
-        InstanceNames names = new InstanceNames("mixed");
+        InstanceNameGenerator names = new InstanceNameGenerator("mixed");
         try (LoadTarget target = target()) {
             long[] leases = InstancePreloader.register(target, names, Workload.MIXED.initialInstances(size));
-            List<LoadCaller> callers = Workload.MIXED.callers(target, size, names, leases);
+            List<SimulatedLoadClient> callers = Workload.MIXED.callers(target, size, names, leases);
 
             LoadResult result = hundredCalls(callers);
 
@@ -128,7 +129,7 @@ class LoadClusterTest {
         }
     }
 
-    private static LoadResult hundredCalls(List<LoadCaller> callers) {
+    private static LoadResult hundredCalls(List<SimulatedLoadClient> callers) {
         LoadResult result = LoadDriver.run(callers, 400, SHORT);
         assertThat(result.calls()).isPositive().isBetween(80 - result.failures(), 80L);
         return result;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 class LoadDriverTest {
     private static final long MILLI = 1_000_000L;
 
-    private final Queue<LoadCaller.Completion> inFlight = new ArrayDeque<>();
+    private final Queue<SimulatedLoadClient.Completion> inFlight = new ArrayDeque<>();
     private long nowNanos;
 
     @Test
@@ -72,7 +72,7 @@ class LoadDriverTest {
     @Test
     @Timeout(60)
     void closedLoopStartsTheNextCallAsSoonAsOneSucceeds() {
-        LoadCaller caller = call -> {
+        SimulatedLoadClient caller = call -> {
             if (call.number() == 9) {
                 throw new IllegalStateException("called ten times");
             }
@@ -89,14 +89,16 @@ class LoadDriverTest {
         Queue<Long> numbers = new ConcurrentLinkedQueue<>();
 
         LoadDriver.runCalls(
-                LoadCaller.copies(3, call -> CompletableFuture.runAsync(() -> numbers.add(call.number()))), rate, 5);
+                SimulatedLoadClient.copies(3, call -> CompletableFuture.runAsync(() -> numbers.add(call.number()))),
+                rate,
+                5);
 
         assertThat(numbers).containsExactlyInAnyOrder(0L, 1L, 2L, 3L, 4L);
     }
 
     @Test
     void preloadStopsAtTheFirstFailure() {
-        LoadCaller caller = call -> {
+        SimulatedLoadClient caller = call -> {
             if (call.number() == 2) {
                 call.onFailure("OVERLOADED");
             } else {
@@ -112,7 +114,7 @@ class LoadDriverTest {
     void closeWaitsForTheCallsInFlight() {
         AtomicInteger started = new AtomicInteger();
         LoadDriver driver = LoadDriver.startUntilClosed(
-                LoadCaller.copies(2, call -> {
+                SimulatedLoadClient.copies(2, call -> {
                     started.incrementAndGet();
                     return CompletableFuture.runAsync(() -> {});
                 }),
@@ -126,8 +128,8 @@ class LoadDriverTest {
 
     /** Returns a driver that schedules ten calls per second on a fake clock. */
     private LoadDriver loop(int callers, long untilMillis) {
-        LoadCaller caller = inFlight::add;
-        List<LoadCaller> all = Collections.nCopies(callers, caller);
+        SimulatedLoadClient caller = inFlight::add;
+        List<SimulatedLoadClient> all = Collections.nCopies(callers, caller);
         return new LoadDriver(all, 10, new LoadPhases(Duration.ZERO, Duration.ofMillis(untilMillis)), () -> nowNanos);
     }
 

@@ -3,9 +3,9 @@ package io.serviceregistry.cli.agent;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.DefinitionReader;
-import io.serviceregistry.cli.agent.definition.DefinitionSet;
-import io.serviceregistry.cli.agent.definition.DocumentParser;
 import io.serviceregistry.cli.agent.definition.InstanceDefinition;
+import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
+import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceKey;
@@ -40,14 +40,14 @@ public final class Agent {
     private final CliClock clock;
     private final Duration drain;
     private final Consumer<String> log;
-    private final Map<DefinitionSource, Map<InstanceKey, InstanceDefinition>> defined =
-            new EnumMap<>(DefinitionSource.class);
-    private final Map<DefinitionSource, Set<String>> errors = new EnumMap<>(DefinitionSource.class);
-    private final Map<InstanceKey, ManagedInstance> managed = new TreeMap<>();
+    private final Map<InstanceDefinitionSource, Map<InstanceKey, InstanceDefinition>> defined =
+            new EnumMap<>(InstanceDefinitionSource.class);
+    private final Map<InstanceDefinitionSource, Set<String>> errors = new EnumMap<>(InstanceDefinitionSource.class);
+    private final Map<InstanceKey, AgentManagedInstance> managed = new TreeMap<>();
     /** The request bodies of the instances registered through the API, retained for the agent's state file. */
     private final Map<InstanceKey, String> apiEntries = new HashMap<>();
     /** The saved state of the previous agent process, by instance. An entry is consumed when its instance is defined again. */
-    private final Map<InstanceKey, SavedInstance> inherited = new HashMap<>();
+    private final Map<InstanceKey, SavedAgentInstance> inherited = new HashMap<>();
 
     private final Set<CompletableFuture<Void>> deregistrations = ConcurrentHashMap.newKeySet();
     private long inheritedNanos;
@@ -75,7 +75,7 @@ public final class Agent {
     }
 
     /** Replaces all instance definitions of a source. Each definition error is logged only once while it persists. */
-    public synchronized void define(DefinitionSource source, DefinitionSet definitions) {
+    public synchronized void define(InstanceDefinitionSource source, InstanceDefinitionSet definitions) {
         if (handedOver) {
             return;
         }
@@ -100,7 +100,7 @@ public final class Agent {
      * @throws DefinitionException if the JSON entry is invalid
      */
     public ChangeResult register(InstanceKey key, String entry) {
-        return register(DefinitionReader.ofEntry(DocumentParser.json(API_LOCATION, entry), key), entry);
+        return register(DefinitionReader.ofEntry(YamlOrJsonParser.json(API_LOCATION, entry), key), entry);
     }
 
     private synchronized ChangeResult register(InstanceDefinition definition, String entry) {
@@ -114,7 +114,7 @@ public final class Agent {
         if (managed.size() >= DefinitionReader.MAX_INSTANCES && !managed.containsKey(key)) {
             return ChangeResult.FULL;
         }
-        definedBy(DefinitionSource.API).put(key, definition);
+        definedBy(InstanceDefinitionSource.API).put(key, definition);
         apiEntries.put(key, entry);
         reconcile(key);
         return ChangeResult.ACCEPTED;
@@ -126,7 +126,7 @@ public final class Agent {
             return ChangeResult.ENDING;
         }
         apiEntries.remove(key);
-        if (definedBy(DefinitionSource.API).remove(key) == null) {
+        if (definedBy(InstanceDefinitionSource.API).remove(key) == null) {
             return isDefinedElsewhere(key) ? ChangeResult.DEFINED_ELSEWHERE : ChangeResult.UNKNOWN;
         }
         reconcile(key);
@@ -138,7 +138,7 @@ public final class Agent {
         if (handedOver) {
             return ChangeResult.ENDING;
         }
-        ManagedInstance instance = managed.get(key);
+        AgentManagedInstance instance = managed.get(key);
         if (instance == null || instance.isRemoving()) {
             return ChangeResult.UNKNOWN;
         }
@@ -151,7 +151,7 @@ public final class Agent {
         if (handedOver) {
             return ChangeResult.ENDING;
         }
-        ManagedInstance instance = managed.get(key);
+        AgentManagedInstance instance = managed.get(key);
         return instance != null && instance.report(report, clock.monotonicNanos())
                 ? ChangeResult.ACCEPTED
                 : ChangeResult.UNKNOWN;
@@ -177,9 +177,9 @@ public final class Agent {
     }
 
     /** Restores the state saved by the previous agent process. Must be called before any source defines instances. */
-    public synchronized void takeOver(List<SavedInstance> saved) {
+    public synchronized void takeOver(List<SavedAgentInstance> saved) {
         inheritedNanos = clock.monotonicNanos();
-        for (SavedInstance instance : saved) {
+        for (SavedAgentInstance instance : saved) {
             inherited.put(instance.key(), instance);
             try {
                 if (instance.apiEntry() != null) {
@@ -195,10 +195,10 @@ public final class Agent {
      * Stops the agent without deregistering its instances, and returns the state for the next agent process. Do not call {@link #tick} or
      * close the client afterwards.
      */
-    public synchronized List<SavedInstance> handOver() {
+    public synchronized List<SavedAgentInstance> handOver() {
         stopping = true;
         handedOver = true;
-        List<SavedInstance> saved = new ArrayList<>();
+        List<SavedAgentInstance> saved = new ArrayList<>();
         managed.forEach((key, instance) -> {
             if (instance.isRemoving()) {
                 close(instance);
@@ -206,7 +206,7 @@ public final class Agent {
                 saved.add(instance.save(isDefinedElsewhere(key) ? null : apiEntries.get(key), clock.monotonicNanos()));
             }
         });
-        managed.values().removeIf(ManagedInstance::isRemoving);
+        managed.values().removeIf(AgentManagedInstance::isRemoving);
         return saved;
     }
 
@@ -232,8 +232,8 @@ public final class Agent {
         if (nowNanos - inheritedNanos > AgentStateFile.MAX_AGE.toNanos()) {
             inherited.clear();
         }
-        for (Iterator<ManagedInstance> all = managed.values().iterator(); all.hasNext(); ) {
-            ManagedInstance instance = all.next();
+        for (Iterator<AgentManagedInstance> all = managed.values().iterator(); all.hasNext(); ) {
+            AgentManagedInstance instance = all.next();
             if (instance.hasDrained(drain, nowNanos) && (stopping || !instance.awaitsRegistry())) {
                 close(instance);
                 all.remove();
@@ -244,7 +244,7 @@ public final class Agent {
         return !stopping || !managed.isEmpty();
     }
 
-    private void close(ManagedInstance instance) {
+    private void close(AgentManagedInstance instance) {
         CompletableFuture<Void> closed = instance.close();
         deregistrations.add(closed);
         var unused = closed.whenComplete((done, failure) -> deregistrations.remove(closed));
@@ -263,16 +263,16 @@ public final class Agent {
                 .skip(1)
                 .forEach(other ->
                         log.accept(DefinitionReader.duplicateError(first, other).getMessage()));
-        managed.computeIfAbsent(key, absent -> new ManagedInstance(first, client, checker, log))
+        managed.computeIfAbsent(key, absent -> new AgentManagedInstance(first, client, checker, log))
                 .define(first, inherited.remove(key), clock.monotonicNanos());
     }
 
     private boolean isDefinedElsewhere(InstanceKey key) {
-        return definedBy(DefinitionSource.FILE).containsKey(key)
-                || definedBy(DefinitionSource.DOCKER).containsKey(key);
+        return definedBy(InstanceDefinitionSource.FILE).containsKey(key)
+                || definedBy(InstanceDefinitionSource.DOCKER).containsKey(key);
     }
 
-    private Map<InstanceKey, InstanceDefinition> definedBy(DefinitionSource source) {
+    private Map<InstanceKey, InstanceDefinition> definedBy(InstanceDefinitionSource source) {
         return defined.computeIfAbsent(source, absent -> new HashMap<>());
     }
 }

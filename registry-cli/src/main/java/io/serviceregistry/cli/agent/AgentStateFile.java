@@ -31,10 +31,10 @@ public final class AgentStateFile {
     }
 
     /** Writes the agent's state, replacing the file atomically. */
-    public void save(List<SavedInstance> instances, Instant now) throws IOException {
+    public void save(List<SavedAgentInstance> instances, Instant now) throws IOException {
         ObjectNode json = JSON.createObjectNode().put("agent_state", FORMAT).put("saved_at_millis", now.toEpochMilli());
         ArrayNode list = json.putArray("instances");
-        for (SavedInstance instance : instances) {
+        for (SavedAgentInstance instance : instances) {
             ObjectNode entry = list.addObject()
                     .put("namespace", instance.key().namespace())
                     .put("service", instance.key().service())
@@ -60,12 +60,12 @@ public final class AgentStateFile {
      *
      * @throws IOException if the file cannot be read or is not a state file, in which case it is not deleted
      */
-    public List<SavedInstance> consume(Instant now) throws IOException {
+    public List<SavedAgentInstance> consume(Instant now) throws IOException {
         if (!Files.exists(file)) {
             return List.of();
         }
         JsonNode json;
-        List<SavedInstance> instances;
+        List<SavedAgentInstance> instances;
         try {
             json = JSON.readTree(Files.readAllBytes(file));
             instances = json.path("instances")
@@ -84,8 +84,8 @@ public final class AgentStateFile {
         return age.abs().compareTo(MAX_AGE) <= 0 ? instances : List.of();
     }
 
-    private static SavedInstance instance(JsonNode entry) {
-        return new SavedInstance(
+    private static SavedAgentInstance instance(JsonNode entry) {
+        return new SavedAgentInstance(
                 new InstanceKey(
                         entry.path("namespace").asText(),
                         entry.path("service").asText(),

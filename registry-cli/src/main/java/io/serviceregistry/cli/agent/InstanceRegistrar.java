@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent;
 
-import io.serviceregistry.cli.outcome.ErrorReport;
+import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.InstanceExistsException;
 import io.serviceregistry.client.InstanceSpec;
@@ -112,7 +112,7 @@ final class InstanceRegistrar {
         } else if (state.isFinal()) {
             statusText = "another client has registered this id; waiting until it is free";
         } else if (refusal.isPresent()) {
-            statusText = ErrorReport.of(refusal.get()).message() + "; retrying";
+            statusText = CliErrorReport.of(refusal.get()).message() + "; retrying";
         } else if (state instanceof RegistrationState.Unreachable) {
             statusText = "no node responds to renewals; retrying";
         } else if (overdue && !pendingReasonAdded) {

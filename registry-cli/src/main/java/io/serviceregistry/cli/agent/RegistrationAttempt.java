@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.agent;
 
-import io.serviceregistry.cli.agent.check.InstanceChecks;
+import io.serviceregistry.cli.agent.check.InstanceHealthChecks;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
@@ -72,7 +72,7 @@ final class RegistrationAttempt {
     /** Removes the check outputs for comparison. Keeps the "no result" output, so that a first result always counts as a change. */
     private static InstanceSpec withoutOutputs(InstanceSpec spec) {
         return spec.withChecks(spec.checks().stream()
-                .map(check -> check.output().equals(InstanceChecks.NO_RESULT)
+                .map(check -> check.output().equals(InstanceHealthChecks.NO_RESULT)
                         ? check
                         : new Check(check.name(), check.status()))
                 .toList());

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.chaos;
 
-import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.compose.ComposeException;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ContainerFault;
@@ -36,7 +36,7 @@ public final class ChaosRun implements AutoCloseable {
     private final ChaosPlan plan;
     private final List<ComposeNode> nodes;
     private final ContainerFaultInjector faults;
-    private final Supplier<ClusterReport> clusterStatus;
+    private final Supplier<ClusterStatusReport> clusterStatus;
     private final CliClock clock;
     private final Consumer<String> progress;
     private final SplittableRandom random;
@@ -61,7 +61,7 @@ public final class ChaosRun implements AutoCloseable {
             ChaosPlan plan,
             Map<ComposeNode, String> nodes,
             ContainerFaultInjector faults,
-            Supplier<ClusterReport> clusterStatus,
+            Supplier<ClusterStatusReport> clusterStatus,
             Function<List<String>, RegistryClient> connect,
             CliClock clock,
             Consumer<String> progress) {

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.cluster;
 
-import io.serviceregistry.cli.cluster.ClusterReport.DigestComparison;
+import io.serviceregistry.cli.cluster.ClusterStatusReport.DigestComparison;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.AccessRefusedException;
@@ -40,7 +40,7 @@ public final class ClusterStatusCollector {
     }
 
     /** Queries each member once, without comparing state digests. */
-    public ClusterReport collect(List<MemberDescriptor> descriptors) {
+    public ClusterStatusReport collect(List<MemberDescriptor> descriptors) {
         Map<String, AccessRefusedException> denials = new LinkedHashMap<>();
         return report(descriptors, queryAll(descriptors, denials), denials, Map.of(), DigestComparison.NOT_COMPARED);
     }
@@ -49,8 +49,8 @@ public final class ClusterStatusCollector {
      * Polls until all responding members have reported the same log index, or until the timeout, and compares their state digests at that
      * index. The report has the revisions and digests of that index. A member that fails to respond once is not queried again.
      */
-    public ClusterReport compare(List<MemberDescriptor> descriptors) {
-        ObservedDigests seen = new ObservedDigests();
+    public ClusterStatusReport compare(List<MemberDescriptor> descriptors) {
+        ObservedStateDigests seen = new ObservedStateDigests();
         PollingDeadline patience = PollingDeadline.of(clock, timeout, COMPARE_INTERVAL);
         List<MemberDescriptor> queried = descriptors;
         Map<String, AccessRefusedException> denials = new LinkedHashMap<>();
@@ -80,21 +80,21 @@ public final class ClusterStatusCollector {
         return digests.size() == 1 ? DigestComparison.AGREE : DigestComparison.DIFFER;
     }
 
-    private static ClusterReport report(
+    private static ClusterStatusReport report(
             List<MemberDescriptor> descriptors,
             Map<String, NodeStatus> statuses,
             Map<String, AccessRefusedException> denials,
             Map<String, DigestAtIndex> common,
             DigestComparison agreement) {
-        List<MemberReport> members = descriptors.stream()
+        List<MemberStatusReport> members = descriptors.stream()
                 .map(member -> {
                     NodeStatus status = statuses.get(member.id());
                     DigestAtIndex position =
                             status == null ? null : common.getOrDefault(member.id(), DigestAtIndex.of(status));
-                    return new MemberReport(member, status, position, denials.containsKey(member.id()));
+                    return new MemberStatusReport(member, status, position, denials.containsKey(member.id()));
                 })
                 .toList();
-        return new ClusterReport(members, agreement);
+        return new ClusterStatusReport(members, agreement);
     }
 
     private Map<String, NodeStatus> queryAll(

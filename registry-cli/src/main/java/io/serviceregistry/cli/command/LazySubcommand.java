@@ -1,7 +1,7 @@
 package io.serviceregistry.cli.command;
 
 import io.serviceregistry.cli.command.common.CliCommand;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -33,7 +33,7 @@ record LazySubcommand(Object command, List<Object> children) {
         return all;
     }
 
-    void addTo(CommandLine root, CliSession session) {
+    void addTo(CommandLine root, CliInvocationContext session) {
         Stream.concat(Stream.of(command), children.stream())
                 .filter(CliCommand.class::isInstance)
                 .forEach(each -> ((CliCommand) each).attachTo(session));
@@ -47,6 +47,6 @@ record LazySubcommand(Object command, List<Object> children) {
     }
 
     private boolean describesOthers() {
-        return command instanceof HelpCommand || command instanceof CompletionCommand;
+        return command instanceof HelpCommand || command instanceof ShellCompletionCommand;
     }
 }

@@ -1,44 +1,44 @@
 package io.serviceregistry.cli.command;
 
-import io.serviceregistry.cli.command.access.AccessCommand;
+import io.serviceregistry.cli.command.access.AccessControlCliCommand;
 import io.serviceregistry.cli.command.access.CertsCommand;
-import io.serviceregistry.cli.command.access.GrantCommand;
-import io.serviceregistry.cli.command.access.TokenCommand;
+import io.serviceregistry.cli.command.access.GrantCliCommand;
+import io.serviceregistry.cli.command.access.TokenCliCommand;
 import io.serviceregistry.cli.command.access.WhoAmICommand;
 import io.serviceregistry.cli.command.agent.AgentCommand;
-import io.serviceregistry.cli.command.agent.TemplateCommand;
-import io.serviceregistry.cli.command.backup.BackupCommand;
-import io.serviceregistry.cli.command.catalog.DeregisterCommand;
-import io.serviceregistry.cli.command.catalog.DiscoverCommand;
-import io.serviceregistry.cli.command.catalog.DrainCommand;
-import io.serviceregistry.cli.command.catalog.HistoryCommand;
-import io.serviceregistry.cli.command.catalog.HoldCommand;
-import io.serviceregistry.cli.command.catalog.InstanceCommand;
-import io.serviceregistry.cli.command.catalog.NamespacesCommand;
-import io.serviceregistry.cli.command.catalog.OverrideCommand;
-import io.serviceregistry.cli.command.catalog.RegisterCommand;
-import io.serviceregistry.cli.command.catalog.RenewCommand;
-import io.serviceregistry.cli.command.catalog.ServicesCommand;
-import io.serviceregistry.cli.command.catalog.UpdateCommand;
-import io.serviceregistry.cli.command.catalog.WatchCommand;
+import io.serviceregistry.cli.command.agent.TemplateCliCommand;
+import io.serviceregistry.cli.command.backup.BackupCliCommand;
+import io.serviceregistry.cli.command.catalog.DeregisterCliCommand;
+import io.serviceregistry.cli.command.catalog.DiscoverCliCommand;
+import io.serviceregistry.cli.command.catalog.DrainCliCommand;
+import io.serviceregistry.cli.command.catalog.HistoryCliCommand;
+import io.serviceregistry.cli.command.catalog.ListNamespacesCliCommand;
+import io.serviceregistry.cli.command.catalog.ListServicesCliCommand;
+import io.serviceregistry.cli.command.catalog.RegisterCliCommand;
+import io.serviceregistry.cli.command.catalog.RenewCliCommand;
+import io.serviceregistry.cli.command.catalog.SelfPreservationCliCommand;
+import io.serviceregistry.cli.command.catalog.ShowInstanceCliCommand;
+import io.serviceregistry.cli.command.catalog.StatusOverrideCliCommand;
+import io.serviceregistry.cli.command.catalog.UpdateCliCommand;
+import io.serviceregistry.cli.command.catalog.WatchCliCommand;
+import io.serviceregistry.cli.command.cluster.ChangeClusterPortsCommand;
 import io.serviceregistry.cli.command.cluster.ChaosCommand;
 import io.serviceregistry.cli.command.cluster.ClusterCommand;
 import io.serviceregistry.cli.command.cluster.ClusterDownCommand;
-import io.serviceregistry.cli.command.cluster.ClusterMoveCommand;
-import io.serviceregistry.cli.command.cluster.ClusterNodeCommand;
 import io.serviceregistry.cli.command.cluster.ClusterStatusCommand;
 import io.serviceregistry.cli.command.cluster.ClusterUpCommand;
-import io.serviceregistry.cli.command.cluster.MembersCommand;
+import io.serviceregistry.cli.command.cluster.LocalNodeControlCommand;
+import io.serviceregistry.cli.command.cluster.MembersCliCommand;
 import io.serviceregistry.cli.command.cluster.NodeStatusCommand;
 import io.serviceregistry.cli.command.cluster.RollingRestartCommand;
 import io.serviceregistry.cli.command.cluster.TransferLeadershipCommand;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.GlobalOptions;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.command.common.UsageErrors;
 import io.serviceregistry.cli.command.option.DurationConverter;
-import io.serviceregistry.cli.outcome.ErrorReport;
+import io.serviceregistry.cli.outcome.CliErrorReport;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -86,7 +86,7 @@ public final class RegistryCtl extends CommandGroup {
      */
     public static CommandLine commandLine(ProcessContext context, String... args) {
         RegistryCtl root = new RegistryCtl();
-        CliSession session = new CliSession(root.options, context);
+        CliInvocationContext session = new CliInvocationContext(root.options, context);
         CommandLine program = new CommandLine(root);
         LazySubcommand.neededFor(args, program, subcommands()).forEach(command -> command.addTo(program, session));
         program.registerConverter(Duration.class, new DurationConverter())
@@ -96,7 +96,7 @@ public final class RegistryCtl extends CommandGroup {
                 .setParameterExceptionHandler(
                         (thrown, given) -> session.fail(UsageErrors.report(thrown), thrown, wantsJson(given)))
                 .setExecutionExceptionHandler((thrown, commandLine, parsed) ->
-                        session.fail(ErrorReport.of(thrown), thrown, session.isJson()));
+                        session.fail(CliErrorReport.of(thrown), thrown, session.isJson()));
         HelpExamples.addTo(program);
         return program;
     }
@@ -109,46 +109,46 @@ public final class RegistryCtl extends CommandGroup {
                         new ClusterUpCommand(),
                         new ClusterStatusCommand(),
                         new RollingRestartCommand(),
-                        new ClusterMoveCommand(),
+                        new ChangeClusterPortsCommand(),
                         new ClusterDownCommand(),
-                        new ClusterNodeCommand.Kill(),
-                        new ClusterNodeCommand.Pause(),
-                        new ClusterNodeCommand.Resume(),
-                        new ClusterNodeCommand.Start()),
-                new LazySubcommand(new RegisterCommand()),
-                new LazySubcommand(new RenewCommand()),
-                new LazySubcommand(new UpdateCommand()),
-                new LazySubcommand(new DeregisterCommand()),
+                        new LocalNodeControlCommand.Kill(),
+                        new LocalNodeControlCommand.Pause(),
+                        new LocalNodeControlCommand.Resume(),
+                        new LocalNodeControlCommand.Start()),
+                new LazySubcommand(new RegisterCliCommand()),
+                new LazySubcommand(new RenewCliCommand()),
+                new LazySubcommand(new UpdateCliCommand()),
+                new LazySubcommand(new DeregisterCliCommand()),
                 new LazySubcommand(new AgentCommand()),
-                new LazySubcommand(new DiscoverCommand()),
-                new LazySubcommand(new WatchCommand()),
-                new LazySubcommand(new TemplateCommand()),
-                new LazySubcommand(new ServicesCommand()),
-                new LazySubcommand(new NamespacesCommand()),
-                new LazySubcommand(new InstanceCommand()),
+                new LazySubcommand(new DiscoverCliCommand()),
+                new LazySubcommand(new WatchCliCommand()),
+                new LazySubcommand(new TemplateCliCommand()),
+                new LazySubcommand(new ListServicesCliCommand()),
+                new LazySubcommand(new ListNamespacesCliCommand()),
+                new LazySubcommand(new ShowInstanceCliCommand()),
                 new LazySubcommand(new NodeStatusCommand()),
                 new LazySubcommand(
-                        new OverrideCommand(),
-                        new OverrideCommand.Set(),
-                        new OverrideCommand.Clear(),
-                        new OverrideCommand.ListAll()),
-                new LazySubcommand(new DrainCommand()),
-                new LazySubcommand(new DrainCommand.Undrain()),
-                new LazySubcommand(new HoldCommand(), new HoldCommand.Release()),
+                        new StatusOverrideCliCommand(),
+                        new StatusOverrideCliCommand.Set(),
+                        new StatusOverrideCliCommand.Clear(),
+                        new StatusOverrideCliCommand.ListAll()),
+                new LazySubcommand(new DrainCliCommand()),
+                new LazySubcommand(new DrainCliCommand.Undrain()),
+                new LazySubcommand(new SelfPreservationCliCommand(), new SelfPreservationCliCommand.Release()),
                 new LazySubcommand(
-                        new MembersCommand(),
-                        new MembersCommand.ListAll(),
-                        new MembersCommand.Add(),
-                        new MembersCommand.Replace(),
-                        new MembersCommand.Remove()),
+                        new MembersCliCommand(),
+                        new MembersCliCommand.ListAll(),
+                        new MembersCliCommand.Add(),
+                        new MembersCliCommand.Replace(),
+                        new MembersCliCommand.Remove()),
                 new LazySubcommand(
-                        new BackupCommand(),
-                        new BackupCommand.Save(),
-                        new BackupCommand.Verify(),
-                        new BackupCommand.Inspect(),
-                        new BackupCommand.Salvage(),
-                        new BackupCommand.Recover(),
-                        new BackupCommand.Restore()),
+                        new BackupCliCommand(),
+                        new BackupCliCommand.Save(),
+                        new BackupCliCommand.Verify(),
+                        new BackupCliCommand.Inspect(),
+                        new BackupCliCommand.Salvage(),
+                        new BackupCliCommand.Recover(),
+                        new BackupCliCommand.Restore()),
                 new LazySubcommand(
                         new CertsCommand(),
                         new CertsCommand.Init(),
@@ -156,26 +156,26 @@ public final class RegistryCtl extends CommandGroup {
                         new CertsCommand.Client(),
                         new CertsCommand.RenewAll()),
                 new LazySubcommand(
-                        new TokenCommand(),
-                        new TokenCommand.New(),
-                        new TokenCommand.Create(),
-                        new TokenCommand.ListAll(),
-                        new TokenCommand.Revoke()),
+                        new TokenCliCommand(),
+                        new TokenCliCommand.New(),
+                        new TokenCliCommand.Create(),
+                        new TokenCliCommand.ListAll(),
+                        new TokenCliCommand.Revoke()),
                 new LazySubcommand(
-                        new GrantCommand(),
-                        new GrantCommand.Set(),
-                        new GrantCommand.ListAll(),
-                        new GrantCommand.Revoke()),
+                        new GrantCliCommand(),
+                        new GrantCliCommand.Set(),
+                        new GrantCliCommand.ListAll(),
+                        new GrantCliCommand.Revoke()),
                 new LazySubcommand(
-                        new AccessCommand(),
-                        new AccessCommand.Check(),
-                        new AccessCommand.Close(),
-                        new AccessCommand.Open()),
+                        new AccessControlCliCommand(),
+                        new AccessControlCliCommand.Check(),
+                        new AccessControlCliCommand.Close(),
+                        new AccessControlCliCommand.Open()),
                 new LazySubcommand(new WhoAmICommand()),
-                new LazySubcommand(new HistoryCommand()),
+                new LazySubcommand(new HistoryCliCommand()),
                 new LazySubcommand(new TransferLeadershipCommand()),
                 new LazySubcommand(new ChaosCommand()),
-                new LazySubcommand(new CompletionCommand()),
+                new LazySubcommand(new ShellCompletionCommand()),
                 new LazySubcommand(new HelpCommand()));
     }
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.compose;
 
-import io.serviceregistry.cli.io.LastErrorLine;
+import io.serviceregistry.cli.io.ChildStderrReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ record ExternalProgram(List<String> baseCommand) {
             setup.accept(builder);
             Process process = builder.start();
             process.getOutputStream().close();
-            LastErrorLine error = new LastErrorLine(process);
+            ChildStderrReader error = new ChildStderrReader(process);
             String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return new Result(process.waitFor(), out, error.await());
         } catch (IOException e) {

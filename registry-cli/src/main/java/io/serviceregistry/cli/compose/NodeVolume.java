@@ -69,13 +69,13 @@ final class NodeVolume {
         segmentsNewestFirst().stream()
                 .filter(Segment::open)
                 .findFirst()
-                .ifPresent(segment -> edit(segment, bytes -> Optional.of(SegmentDamage.tear(bytes, random))));
+                .ifPresent(segment -> edit(segment, bytes -> Optional.of(LogSegmentCorruptor.tear(bytes, random))));
     }
 
     /** Flips a bit in the newest segment that has a record. */
     void damageLog(RandomGenerator random) {
         for (Segment segment : segmentsNewestFirst()) {
-            if (edit(segment, bytes -> SegmentDamage.flipBit(bytes, random))) {
+            if (edit(segment, bytes -> LogSegmentCorruptor.flipBit(bytes, random))) {
                 return;
             }
         }

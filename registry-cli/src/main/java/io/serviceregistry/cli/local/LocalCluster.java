@@ -47,7 +47,7 @@ public final class LocalCluster {
      * Returns the local cluster in the folder, creating it if necessary. Once it has data, only its security settings and APIs may change.
      */
     public static LocalCluster findOrCreate(LocalClusterFolder folder, LocalClusterSpec wanted, CliClock clock) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             Optional<LocalClusterSpec> existing = folder.findSpec();
             if (existing.isEmpty() || !folder.hasData(existing.get())) {
                 folder.create(wanted);
@@ -86,7 +86,7 @@ public final class LocalCluster {
             boolean beside,
             CliClock clock,
             Consumer<String> steps) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             Optional<LocalClusterSpec> existing = folder.findSpec();
             if (existing.isPresent() && folder.hasData(existing.get())) {
                 throw new LocalClusterException("the cluster in " + folder.root()
@@ -111,7 +111,7 @@ public final class LocalCluster {
      */
     public Map<String, OfflineNodeCommand.Result> runOffline(
             NodeCommandLine jvm, Path distribution, List<String> arguments, Consumer<String> steps) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             requireStopped("run 'cluster down' first: the data is kept");
             return runOnEachNode(jvm, distribution, arguments, steps);
         }
@@ -123,7 +123,7 @@ public final class LocalCluster {
             LocalCertificates.ensure(folder.certs(), spec, clock.now());
             NavigableMap<String, OfflineNodeCommand.Result> results = new TreeMap<>();
             for (LocalNode node : spec.nodes()) {
-                NodeFolder files = folder.of(node);
+                LocalNodePaths files = folder.of(node);
                 NodeConfigFile.write(spec, node, files);
                 OfflineNodeCommand.Result result = OfflineNodeCommand.run(
                         jvm, distribution, files.config(), arguments, step -> steps.accept(node.id() + ": " + step));
@@ -183,7 +183,7 @@ public final class LocalCluster {
      */
     public List<LocalNodeProcess> start(
             List<LocalNode> nodes, NodeCommandLine jvm, Path distribution, Optional<RestartPolicy> supervision) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             LocalCertificates.ensure(folder.certs(), spec, clock.now());
             nodes.forEach(this::resumeIfPaused);
             nodes.forEach(node -> process(node).allowRestarts()); // an interrupted command may have disabled them
@@ -208,25 +208,25 @@ public final class LocalCluster {
 
     /** Kills a node with SIGKILL, as in a crash, and prevents its restart. Returns false if it was already stopped. */
     public boolean kill(LocalNode node) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             boolean wasRunning = !process(node).isFullyStopped();
-            signalAndAwait(List.of(node), OwnedProcess::kill, SIGNAL_TIMEOUT);
+            signalAndAwait(List.of(node), StartedProcessHandle::kill, SIGNAL_TIMEOUT);
             return wasRunning;
         }
     }
 
     /** Pauses a node with SIGSTOP. Returns false if it is not running. */
     public boolean pause(LocalNode node) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
-            Optional<OwnedProcess> found = process(node).findProcess();
-            found.ifPresent(OwnedProcess::pause);
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
+            Optional<StartedProcessHandle> found = process(node).findProcess();
+            found.ifPresent(StartedProcessHandle::pause);
             return found.isPresent() && await(node, LocalNodeProcess.State.PAUSED);
         }
     }
 
     /** Resumes a paused node; a running node is not affected. Returns false if the node is stopped. */
     public boolean resume(LocalNode node) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             resumeIfPaused(node);
             return process(node).state() == LocalNodeProcess.State.RUNNING;
         }
@@ -239,12 +239,12 @@ public final class LocalCluster {
 
     /** Stops the given nodes gracefully and concurrently, and kills any that do not stop in time. They are not restarted. */
     public StopReport stop(List<LocalNode> nodes) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             List<LocalNode> running = nodes.stream()
                     .filter(node -> !process(node).isFullyStopped())
                     .toList();
             List<LocalNode> timedOut = signalAndAwait(running, LocalCluster::requestStop, STOP_TIMEOUT);
-            List<LocalNode> survivors = signalAndAwait(timedOut, OwnedProcess::kill, SIGNAL_TIMEOUT);
+            List<LocalNode> survivors = signalAndAwait(timedOut, StartedProcessHandle::kill, SIGNAL_TIMEOUT);
             if (!survivors.isEmpty()) {
                 throw new LocalClusterException("still running after SIGKILL: " + String.join(", ", ids(survivors)));
             }
@@ -254,7 +254,7 @@ public final class LocalCluster {
 
     /** Deletes every file of the cluster. All nodes must be stopped. */
     public void delete() {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             requireStopped("nothing was deleted");
             folder.delete(spec);
         }
@@ -262,7 +262,7 @@ public final class LocalCluster {
 
     /** Saves a spec with different ports and returns the updated cluster. All nodes must be stopped. */
     public LocalCluster moved(LocalClusterSpec movedSpec) {
-        try (ClusterLock lock = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
             requireStopped("nothing was moved");
             folder.create(movedSpec);
             return new LocalCluster(folder, movedSpec, clock);
@@ -278,7 +278,7 @@ public final class LocalCluster {
     }
 
     private void resumeIfPaused(LocalNode node) {
-        process(node).findProcess().filter(OwnedProcess::isPaused).ifPresent(paused -> {
+        process(node).findProcess().filter(StartedProcessHandle::isPaused).ifPresent(paused -> {
             paused.resume();
             await(node, LocalNodeProcess.State.RUNNING);
         });
@@ -303,7 +303,8 @@ public final class LocalCluster {
      * @param signal sent once to each node process that is found
      * @return the nodes whose process or supervisor is still running at the timeout
      */
-    private List<LocalNode> signalAndAwait(List<LocalNode> nodes, Consumer<OwnedProcess> signal, Duration limit) {
+    private List<LocalNode> signalAndAwait(
+            List<LocalNode> nodes, Consumer<StartedProcessHandle> signal, Duration limit) {
         nodes.forEach(node -> process(node).disableRestarts());
         List<LocalNode> left = new ArrayList<>(nodes);
         Set<Long> signalled = new HashSet<>();
@@ -318,7 +319,7 @@ public final class LocalCluster {
         return left;
     }
 
-    private static void requestStop(OwnedProcess process) {
+    private static void requestStop(StartedProcessHandle process) {
         process.terminate();
         process.resume(); // a paused process handles SIGTERM only after SIGCONT
     }

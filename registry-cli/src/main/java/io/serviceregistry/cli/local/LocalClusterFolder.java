@@ -93,8 +93,8 @@ public record LocalClusterFolder(Path root) {
     }
 
     /** Returns the folder of a node, which need not exist. */
-    public NodeFolder of(LocalNode node) {
-        return new NodeFolder(root.resolve(node.id()));
+    public LocalNodePaths of(LocalNode node) {
+        return new LocalNodePaths(root.resolve(node.id()));
     }
 
     /**
@@ -110,7 +110,7 @@ public record LocalClusterFolder(Path root) {
                 deleteTree(certs().root());
             }
             Files.deleteIfExists(root.resolve(SPEC_FILE));
-            Files.deleteIfExists(root.resolve(ClusterLock.FILE));
+            Files.deleteIfExists(root.resolve(LocalClusterFileLock.FILE));
             try (Stream<Path> rest = Files.list(root)) {
                 if (rest.findAny().isPresent()) {
                     return;

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * @param clusterId the cluster id, also fixed
  * @param tls whether the nodes require TLS; can change while all nodes are stopped
  * @param secure whether access control is enforced; cannot be turned off, because it is recorded in the replicated state
- * @param allApis whether the nodes serve every {@link LocalApi}; can change while all nodes are stopped
+ * @param allApis whether the nodes serve every {@link OptionalNodeApi}; can change while all nodes are stopped
  */
 public record LocalClusterSpec(
         int nodeCount, int portOffset, String clusterId, boolean tls, boolean secure, boolean allApis) {
@@ -39,7 +39,7 @@ public record LocalClusterSpec(
             throw new IllegalArgumentException(
                     "port offset: " + portOffset + " (expected: 0.." + MAX_PORT_OFFSET + ')');
         }
-        int excess = LocalApi.EUREKA.port(new LocalNode(nodeCount, portOffset)) - LocalApi.MAX_PORT;
+        int excess = OptionalNodeApi.EUREKA.port(new LocalNode(nodeCount, portOffset)) - OptionalNodeApi.MAX_PORT;
         if (allApis && excess > 0) {
             throw new IllegalArgumentException(
                     "port offset: " + portOffset + " (expected with --all-apis: 0.." + (portOffset - excess) + ')');

@@ -23,9 +23,9 @@ public final class LocalNodeProcess {
 
     private final LocalClusterSpec spec;
     private final LocalNode node;
-    private final NodeFolder folder;
+    private final LocalNodePaths folder;
 
-    LocalNodeProcess(LocalClusterSpec spec, LocalNode node, NodeFolder folder) {
+    LocalNodeProcess(LocalClusterSpec spec, LocalNode node, LocalNodePaths folder) {
         this.spec = spec;
         this.node = node;
         this.folder = folder;
@@ -58,19 +58,20 @@ public final class LocalNodeProcess {
         return !isSupervised() && state() == State.STOPPED;
     }
 
-    private Optional<OwnedProcess> findSupervisor() {
-        return OwnedProcess.find(folder.supervisorPid(), folder.supervisor().toString());
+    private Optional<StartedProcessHandle> findSupervisor() {
+        return StartedProcessHandle.find(
+                folder.supervisorPid(), folder.supervisor().toString());
     }
 
-    Optional<OwnedProcess> findProcess() {
-        return OwnedProcess.find(folder.pid(), folder.config().toString());
+    Optional<StartedProcessHandle> findProcess() {
+        return StartedProcessHandle.find(folder.pid(), folder.config().toString());
     }
 
     /** Returns an error message if another process uses one of the node's ports, or empty if all are free. */
     Optional<String> findBusyPort() {
         Map<String, Integer> ports = new LinkedHashMap<>(node.ports());
         if (spec.allApis()) {
-            Stream.of(LocalApi.values()).forEach(api -> ports.put(api.title(), api.port(node, System.getenv())));
+            Stream.of(OptionalNodeApi.values()).forEach(api -> ports.put(api.title(), api.port(node, System.getenv())));
         }
         for (Map.Entry<String, Integer> port : ports.entrySet()) {
             try (ServerSocket probe = new ServerSocket()) {
@@ -129,7 +130,7 @@ public final class LocalNodeProcess {
             Files.deleteIfExists(folder.supervisorPid());
             Files.deleteIfExists(folder.supervisorState());
             allowRestarts();
-            Map<String, String> variables = LocalApi.portVariables(node, System.getenv());
+            Map<String, String> variables = OptionalNodeApi.portVariables(node, System.getenv());
             if (supervision.isPresent()) {
                 supervision.get().writeScript(folder, jvm.command(folder));
                 Redirect log = Redirect.appendTo(folder.supervisorLog().toFile());

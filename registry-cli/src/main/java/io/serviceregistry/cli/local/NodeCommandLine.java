@@ -19,7 +19,7 @@ public record NodeCommandLine(Path javaHome, Path launcher) {
     }
 
     /** Returns the command that starts the node. */
-    List<String> command(NodeFolder folder) {
+    List<String> command(LocalNodePaths folder) {
         return command(folder.lib(), folder.config());
     }
 

@@ -12,7 +12,7 @@ final class NodeConfigFile {
     private NodeConfigFile() {}
 
     /** Writes a node's configuration file, replacing any existing one. */
-    static void write(LocalClusterSpec plan, LocalNode node, NodeFolder folder) throws IOException {
+    static void write(LocalClusterSpec plan, LocalNode node, LocalNodePaths folder) throws IOException {
         Files.createDirectories(folder.root());
         String tls = plan.tls() ? tls(folder.certs(), node) : "";
         String auth = plan.secure()
@@ -31,10 +31,10 @@ final class NodeConfigFile {
      */
     static String apis(LocalClusterSpec plan, LocalNode node) {
         if (!plan.allApis()) {
-            int port = LocalApi.DNS.port(node);
-            return port > LocalApi.MAX_PORT ? "" : "dns: {port: " + port + "}\n";
+            int port = OptionalNodeApi.DNS.port(node);
+            return port > OptionalNodeApi.MAX_PORT ? "" : "dns: {port: " + port + "}\n";
         }
-        return Stream.of(LocalApi.values())
+        return Stream.of(OptionalNodeApi.values())
                 .map(api -> api.key() + ": {enabled: true, port: " + api.port(node) + "}\n")
                 .collect(Collectors.joining());
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.local;
 
-import io.serviceregistry.cli.io.LastErrorLine;
+import io.serviceregistry.cli.io.ChildStderrReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +74,7 @@ public final class OfflineNodeCommand {
         try {
             Process process = new ProcessBuilder(jvm.offlineCommand(distribution, config, arguments)).start();
             process.getOutputStream().close();
-            LastErrorLine stderr = new LastErrorLine(process);
+            ChildStderrReader stderr = new ChildStderrReader(process);
             String last = "";
             try (BufferedReader stdout = process.inputReader(StandardCharsets.UTF_8)) {
                 for (String line = stdout.readLine(); line != null; line = stdout.readLine()) {

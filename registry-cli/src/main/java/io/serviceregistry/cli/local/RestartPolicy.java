@@ -32,7 +32,7 @@ public record RestartPolicy(int maxRestarts, Duration window, Duration initialBa
     }
 
     /** Writes the supervisor script that runs the given command under this policy. */
-    void writeScript(NodeFolder folder, List<String> command) throws IOException {
+    void writeScript(LocalNodePaths folder, List<String> command) throws IOException {
         try (InputStream in = RestartPolicy.class.getResourceAsStream(TEMPLATE)) {
             if (in == null) {
                 throw new IOException(TEMPLATE + " is missing in the jar");

@@ -10,7 +10,7 @@ public enum ColorMode {
     private static final String RESET = "\u001b[0m";
 
     /** Returns the text wrapped in the ANSI codes of the tone, or unchanged if colors are disabled. */
-    public String paint(TextTone tone, String text) {
-        return this == PLAIN || tone == TextTone.PLAIN || text.isEmpty() ? text : tone.code() + text + RESET;
+    public String paint(TerminalColorRole tone, String text) {
+        return this == PLAIN || tone == TerminalColorRole.PLAIN || text.isEmpty() ? text : tone.code() + text + RESET;
     }
 }

@@ -37,8 +37,8 @@ public final class TextTable {
             }
         }
         List<String> lines = new ArrayList<>();
-        lines.add(
-                style.paint(TextTone.STRONG, line(headers.stream().map(Cell::of).toList(), widths, ColorMode.PLAIN)));
+        lines.add(style.paint(
+                TerminalColorRole.STRONG, line(headers.stream().map(Cell::of).toList(), widths, ColorMode.PLAIN)));
         rows.forEach(row -> lines.add(line(row, widths, style)));
         return lines;
     }
@@ -63,14 +63,14 @@ public final class TextTable {
      * @param text the content, in which control characters are escaped
      * @param tone the color or emphasis on a terminal
      */
-    public record Cell(String text, TextTone tone) {
+    public record Cell(String text, TerminalColorRole tone) {
         public Cell {
             text = TerminalEscaper.escape(text);
         }
 
         /** Returns an uncolored cell. */
         public static Cell of(String text) {
-            return new Cell(text, TextTone.PLAIN);
+            return new Cell(text, TerminalColorRole.PLAIN);
         }
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces files atomically, so that a reader sees either the old or the new content. No file is replaced until all are staged on disk and
- * have passed validation. A {@linkplain BindMounts bind-mounted} file must keep its inode, so it is overwritten in place, which is not
+ * have passed validation. A {@linkplain BindMountDetector bind-mounted} file must keep its inode, so it is overwritten in place, which is not
  * atomic.
  */
 public final class AtomicFileWriter {
@@ -44,7 +44,7 @@ public final class AtomicFileWriter {
      * @param check receives, for each target in order, a file with its new content, and throws to reject them all
      */
     public AtomicFileWriter(boolean inPlace, @Nullable Consumer<List<Path>> check) {
-        this.keepsInode = inPlace ? file -> true : new BindMounts(Path.of("/proc"))::contains;
+        this.keepsInode = inPlace ? file -> true : new BindMountDetector(Path.of("/proc"))::contains;
         this.check = check;
     }
 

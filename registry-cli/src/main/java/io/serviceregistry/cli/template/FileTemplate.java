@@ -36,9 +36,9 @@ public final class FileTemplate {
     private static final Mustache.Compiler COMPILER = Mustache.compiler()
             .escapeHTML(false)
             .strictSections(true)
-            .nullValue(InstanceVariables.PLACEHOLDER)
+            .nullValue(InstanceTemplateVariables.PLACEHOLDER)
             // {{.}} on a whole instance or endpoint renders as the placeholder.
-            .withFormatter(value -> value instanceof Map ? InstanceVariables.PLACEHOLDER : value.toString())
+            .withFormatter(value -> value instanceof Map ? InstanceTemplateVariables.PLACEHOLDER : value.toString())
             .withCollector(
                     new BasicCollector() { // only maps and lists; the default calls methods by reflection
                         @Override
@@ -60,7 +60,7 @@ public final class FileTemplate {
      */
     public FileTemplate(String source, String text, String namespace) {
         this.source = source;
-        MustacheTagChecker.findBroken(text, InstanceVariables::has).ifPresent(broken -> {
+        MustacheTagChecker.findBroken(text, InstanceTemplateVariables::has).ifPresent(broken -> {
             throw invalid(broken);
         });
         try {
@@ -74,9 +74,9 @@ public final class FileTemplate {
         }
         InstanceSpec sample = InstanceSpec.of("sample", "1", "http://127.0.0.1:1");
         List.of(
-                        SectionInstances.ofHealthy(List.of()),
-                        SectionInstances.ofHealthy(List.of(sample)),
-                        new SectionInstances(List.of(sample.key()), List.of()))
+                        TemplateSectionInstances.ofHealthy(List.of()),
+                        TemplateSectionInstances.ofHealthy(List.of(sample)),
+                        new TemplateSectionInstances(List.of(sample.key()), List.of()))
                 .forEach(trial -> render(query -> trial, warning -> {}));
     }
 
@@ -85,21 +85,21 @@ public final class FileTemplate {
         return List.copyOf(sections.values());
     }
 
-    String render(Function<ViewQuery, SectionInstances> selections, Consumer<String> warnings) {
+    String render(Function<ViewQuery, TemplateSectionInstances> selections, Consumer<String> warnings) {
         Map<String, Object> services = new HashMap<>();
         sections.forEach((section, query) -> {
-            SectionInstances selection = selections.apply(query);
+            TemplateSectionInstances selection = selections.apply(query);
             services.put(
                     section,
                     query.service().isEmpty()
-                            ? ServiceVariables.of(selection.registered(), selection.healthy(), names, warnings)
-                            : InstanceVariables.of(selection.healthy(), names, warnings));
+                            ? ServiceTemplateVariables.of(selection.registered(), selection.healthy(), names, warnings)
+                            : InstanceTemplateVariables.of(selection.healthy(), names, warnings));
         });
         try {
             return template.execute(services);
         } catch (MustacheException.Context e) {
             throw invalid("line " + e.lineNo + ": '" + e.key + "' (expected: within a section "
-                    + (e.key.equals(ServiceVariables.INSTANCES)
+                    + (e.key.equals(ServiceTemplateVariables.INSTANCES)
                             ? "{{#services}})"
                             : "{{#service NAME}} or {{#instances}})"));
         }
@@ -136,7 +136,9 @@ public final class FileTemplate {
 
         @Override
         public void visitVariable(String name) {
-            if (name.equals("tags") || name.equals(ServiceVariables.INSTANCES) || name.startsWith("endpoint.")) {
+            if (name.equals("tags")
+                    || name.equals(ServiceTemplateVariables.INSTANCES)
+                    || name.startsWith("endpoint.")) {
                 throw invalid("'" + name + "' is not a scalar (expected: a section, such as {{#tags}}{{.}}{{/tags}} or"
                         + " {{#endpoint.admin}}{{port}}{{/endpoint.admin}})");
             }
@@ -159,7 +161,7 @@ public final class FileTemplate {
                         ViewQuery.of(service.group(2))
                                 .inNamespace(Objects.requireNonNullElse(service.group(1), namespace))
                                 .withSelector(Objects.requireNonNullElse(service.group(3), "")));
-            } else if (!name.equals(ServiceVariables.INSTANCES)) {
+            } else if (!name.equals(ServiceTemplateVariables.INSTANCES)) {
                 recordName(name);
             }
             return true;
@@ -186,11 +188,11 @@ public final class FileTemplate {
         }
 
         private void recordName(String name) {
-            if (InstanceVariables.has(name)) {
+            if (InstanceTemplateVariables.has(name)) {
                 names.add(name);
             } else if (!BUILT_IN_NAMES.contains(name)) {
                 throw invalid("'" + name + "' (expected: a section 'service NAME' or 'services', and within it "
-                        + InstanceVariables.NAMES + ')');
+                        + InstanceTemplateVariables.NAMES + ')');
             }
         }
     }

@@ -45,7 +45,8 @@ public final class TemplateRenderer {
             templates.forEach((file, template) -> output.put(
                     file,
                     template.render(
-                            query -> SectionInstances.of(Objects.requireNonNull(known.get(query))), current::add)));
+                            query -> TemplateSectionInstances.of(Objects.requireNonNull(known.get(query))),
+                            current::add)));
             current.stream().filter(warning -> !warned.contains(warning)).forEach(warnings);
             warned = current;
             texts = output;

@@ -19,14 +19,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AgentStateFileTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final List<SavedInstance> STATE = List.of(
-            new SavedInstance(
+    private static final List<SavedAgentInstance> STATE = List.of(
+            new SavedAgentInstance(
                     InstanceKey.of("a", "1"),
                     "{}",
                     true,
                     List.of("http://a"),
                     List.of(new Check("c", CheckStatus.WARNING, "full"))),
-            new SavedInstance(InstanceKey.of("b", "1"), null, false, List.of(), List.of()));
+            new SavedAgentInstance(InstanceKey.of("b", "1"), null, false, List.of(), List.of()));
 
     private final Path path;
     private final AgentStateFile file;

@@ -3,7 +3,7 @@ package io.serviceregistry.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.cli.cluster.ClusterReport.DigestComparison;
+import io.serviceregistry.cli.cluster.ClusterStatusReport.DigestComparison;
 import io.serviceregistry.cli.local.LocalNodeProcess;
 import io.serviceregistry.cli.testkit.ManualClock;
 import io.serviceregistry.cli.testkit.ResponseFixtures;
@@ -42,7 +42,7 @@ class ClusterStatusCollectorTest {
         scriptStatuses("n1", leader(41, "aa"));
         scriptStatuses("n2", follower("n2", 41, "aa"));
         scriptStatuses("n3", follower("n3", 41, "aa"));
-        ClusterReport report = check.compare(THREE);
+        ClusterStatusReport report = check.compare(THREE);
         assertThat(report.isHealthy()).isTrue();
         assertThat(report.leader()).contains("n1");
         assertThat(report.problem()).isEmpty();
@@ -54,7 +54,7 @@ class ClusterStatusCollectorTest {
         scriptStatuses("n1", leader(43, "cc"), leader(45, "ee"), leader(47, "gg"));
         scriptStatuses("n2", follower("n2", 42, "bb"), follower("n2", 43, "cc"), follower("n2", 46, "ff"));
         scriptStatuses("n3", follower("n3", 40, "00"), follower("n3", 41, "aa"), follower("n3", 43, "cc"));
-        ClusterReport report = check.compare(THREE);
+        ClusterStatusReport report = check.compare(THREE);
         assertThat(report.comparison()).isEqualTo(DigestComparison.AGREE);
         assertThat(report.members()).allSatisfy(member -> {
             assertThat(member.position()).isEqualTo(new DigestAtIndex(43, 9, "cc"));
@@ -66,7 +66,7 @@ class ClusterStatusCollectorTest {
         scriptStatuses("n1", leader(41, "aa"));
         scriptStatuses("n2", follower("n2", 41, "aa"));
         scriptStatuses("n3", follower("n3", 41, "bb"));
-        ClusterReport report = check.compare(THREE);
+        ClusterStatusReport report = check.compare(THREE);
         assertThat(report.comparison()).isEqualTo(DigestComparison.DIFFER);
         assertThat(report.isServing()).isTrue();
         assertThat(report.isHealthy()).isFalse();
@@ -78,7 +78,7 @@ class ClusterStatusCollectorTest {
         scriptStatuses("n1", leader(41, "aa"));
         scriptStatuses("n2", follower("n2", 42, "aa"));
         scriptStatuses("n3", follower("n3", 43, "aa"));
-        ClusterReport report = check.compare(THREE);
+        ClusterStatusReport report = check.compare(THREE);
         assertThat(report.comparison()).isEqualTo(DigestComparison.NOT_COMPARED);
         assertThat(report.isHealthy()).isFalse();
     }
@@ -87,7 +87,7 @@ class ClusterStatusCollectorTest {
     void unresponsiveNodeIsUnhealthyAndTheOthersAreCompared() {
         scriptStatuses("n1", leader(41, "aa"));
         scriptStatuses("n2", follower("n2", 41, "aa"));
-        ClusterReport report = check.compare(THREE);
+        ClusterStatusReport report = check.compare(THREE);
         assertThat(report.comparison()).isEqualTo(DigestComparison.AGREE);
         assertThat(report.isHealthy()).isFalse();
         assertThat(report.problem()).isEqualTo("not healthy: n3 (unreachable)");
@@ -125,7 +125,7 @@ class ClusterStatusCollectorTest {
         scriptStatuses("n1", leader(41, "aa"));
         scriptStatuses("n2", follower("n2", 41, "aa"));
         MemberDescriptor paused = new MemberDescriptor("n3", "n3", null, "n3", LocalNodeProcess.State.PAUSED, null);
-        ClusterReport report = check.compare(List.of(descriptor("n1"), descriptor("n2"), paused));
+        ClusterStatusReport report = check.compare(List.of(descriptor("n1"), descriptor("n2"), paused));
         assertThat(report.members().get(2).role()).isEqualTo("paused");
         assertThat(report.members().get(2).healthy()).isFalse();
     }
@@ -154,7 +154,7 @@ class ClusterStatusCollectorTest {
         scriptStatuses("n1", old);
         scriptStatuses("n2", current);
         scriptStatuses("n3", follower("n3", 41, "aa"));
-        ClusterReport report = check.compare(THREE);
+        ClusterStatusReport report = check.compare(THREE);
         assertThat(report.leader()).contains("n2");
         assertThat(report.isServing()).isFalse();
     }
@@ -162,7 +162,7 @@ class ClusterStatusCollectorTest {
     @Test
     void reportsWhyANodeWithoutALeaderIsNotReady() {
         scriptStatuses("n1", ResponseFixtures.unreadyStatus("n1"));
-        ClusterReport report = check.collect(List.of(descriptor("n1")));
+        ClusterStatusReport report = check.collect(List.of(descriptor("n1")));
         assertThat(report.leader()).isEmpty();
         assertThat(report.problem()).isEqualTo("not healthy: n1 (no leader is known)");
     }

@@ -141,7 +141,7 @@ class LocalClusterTest {
     @Test
     void lockExcludesASecondCommand() {
         LocalCluster cluster = cluster();
-        try (ClusterLock held = ClusterLock.acquire(folder)) {
+        try (LocalClusterFileLock held = LocalClusterFileLock.acquire(folder)) {
             assertThatThrownBy(cluster::stopAll)
                     .isInstanceOf(LocalClusterException.class)
                     .hasMessageContaining("another registryctl");

@@ -52,7 +52,7 @@ class NodeConfigFileTest {
         Map<String, String> environment =
                 Map.of("REGISTRY_DNS_PORT", "5353", "REGISTRY_CONSUL_PORT", "0", "REGISTRY_EUREKA_PORT", "x");
 
-        assertThat(LocalApi.portVariables(new LocalNode(3, 10), environment))
+        assertThat(OptionalNodeApi.portVariables(new LocalNode(3, 10), environment))
                 .isEqualTo(Map.of("REGISTRY_DNS_PORT", "5355", "REGISTRY_CONSUL_PORT", "0"));
     }
 

@@ -3,7 +3,7 @@ package io.serviceregistry.cli.output;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.cli.output.json.InstanceJson;
-import io.serviceregistry.cli.output.text.InstanceText;
+import io.serviceregistry.cli.output.text.InstanceFormatter;
 import io.serviceregistry.cli.testkit.ResponseFixtures;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceKey;
@@ -27,9 +27,9 @@ class InstanceFieldsTest {
                     with(FULL.spec(), field.getName(), field.getAccessor().invoke(OTHER)));
 
             assertThat(InstanceJson.of(changed)).as(field.getName()).isNotEqualTo(InstanceJson.of(FULL));
-            assertThat(InstanceText.details(changed, 0, ColorMode.PLAIN))
+            assertThat(InstanceFormatter.details(changed, 0, ColorMode.PLAIN))
                     .as(field.getName())
-                    .isNotEqualTo(InstanceText.details(FULL, 0, ColorMode.PLAIN));
+                    .isNotEqualTo(InstanceFormatter.details(FULL, 0, ColorMode.PLAIN));
         }
     }
 

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 class TextTableTest {
 
     private final TextTable table = new TextTable("ID", "STATUS", "ZONE")
-            .row(Cell.of("payments-1"), new Cell("UP", TextTone.GOOD), Cell.of(""))
-            .row(Cell.of("p2"), new Cell("LAPSED", TextTone.BAD), Cell.of("a"));
+            .row(Cell.of("payments-1"), new Cell("UP", TerminalColorRole.GOOD), Cell.of(""))
+            .row(Cell.of("p2"), new Cell("LAPSED", TerminalColorRole.BAD), Cell.of("a"));
 
     @Test
     void alignsColumnsAndLeavesNoSpacesAtTheEnd() {

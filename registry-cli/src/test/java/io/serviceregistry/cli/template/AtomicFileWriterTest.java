@@ -101,6 +101,6 @@ class AtomicFileWriterTest {
                 32 30 8:2 /data/my\\040proxy /etc/folder rw - ext4 /dev/sda2 rw
                 """);
 
-        assertThat(new BindMounts(folder).contains(Path.of(file))).isEqualTo(mounted);
+        assertThat(new BindMountDetector(folder).contains(Path.of(file))).isEqualTo(mounted);
     }
 }

@@ -102,7 +102,7 @@ class FileTemplateTest {
                 "t",
                 "{{#services shop/ zone=a}}{{name}}:{{#instances}}{{name}}/{{id}}{{/instances}}{{^instances}}none{{/instances}} {{/services}}",
                 "");
-        SectionInstances selection = new SectionInstances(
+        TemplateSectionInstances selection = new TemplateSectionInstances(
                 List.of(P1.key(), InstanceKey.of("down", "1"), InstanceKey.of("Pay", "1")), List.of(P1));
 
         assertThat(template.queries())
@@ -208,6 +208,6 @@ class FileTemplateTest {
     }
 
     private String render(FileTemplate template, InstanceSpec... instances) {
-        return template.render(query -> SectionInstances.ofHealthy(List.of(instances)), warnings::add);
+        return template.render(query -> TemplateSectionInstances.ofHealthy(List.of(instances)), warnings::add);
     }
 }

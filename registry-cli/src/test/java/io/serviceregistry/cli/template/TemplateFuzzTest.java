@@ -21,6 +21,6 @@ class TemplateFuzzTest {
                 good,
                 CliException.class,
                 text -> new FileTemplate("t", text, "default")
-                        .render(query -> SectionInstances.ofHealthy(ONE), warning -> {}));
+                        .render(query -> TemplateSectionInstances.ofHealthy(ONE), warning -> {}));
     }
 }

@@ -34,7 +34,8 @@ public final class Balancer {
     private final List<Stage> stages;
     private final List<CallListener> listeners;
     private final InFlightCounters counts = new InFlightCounters();
-    private volatile CandidateSet cached = new CandidateSet(ServiceSnapshot.NONE, -1, List.of(), List.of(), null);
+    private volatile CachedCandidates cached =
+            new CachedCandidates(ServiceSnapshot.NONE, -1, List.of(), List.of(), null);
 
     private Balancer(Builder builder) {
         this.name = builder.name;
@@ -69,7 +70,7 @@ public final class Balancer {
      * @throws NoInstanceException if no instance is available
      */
     public Choice choose() {
-        CandidateSet list = currentCandidates();
+        CachedCandidates list = currentCandidates();
         Picker picker = list.picker();
         if (picker == null) {
             throw new NoInstanceException(name, list.snapshot(), list.selections(), 0);
@@ -88,7 +89,7 @@ public final class Balancer {
         if (tried.isEmpty()) {
             return choose();
         }
-        CandidateSet list = currentCandidates();
+        CachedCandidates list = currentCandidates();
         List<Candidate> left = list.candidatesExcept(tried);
         if (left.isEmpty()) {
             left = untried(list.selections().get(0).instances(), tried);
@@ -127,13 +128,13 @@ public final class Balancer {
         return counts.size();
     }
 
-    private CandidateSet currentCandidates() {
-        CandidateSet list = cached;
+    private CachedCandidates currentCandidates() {
+        CachedCandidates list = cached;
         return list.isCurrent(current.get(), epoch()) ? list : recompute();
     }
 
     /** Reruns the stages. Synchronized, and rereads the snapshot under the lock, so that an older result never replaces a newer one. */
-    private synchronized CandidateSet recompute() {
+    private synchronized CachedCandidates recompute() {
         ServiceSnapshot snapshot = current.get();
         long epoch = epoch(); // read first, so that a concurrent change forces another run
         if (cached.isCurrent(snapshot, epoch)) {
@@ -149,7 +150,7 @@ public final class Balancer {
         counts.prune(snapshot.all());
         List<Candidate> candidates = counts.candidates(instances);
         Picker picker = candidates.isEmpty() ? null : policy.over(candidates);
-        cached = new CandidateSet(snapshot, epoch, List.copyOf(selections), candidates, picker);
+        cached = new CachedCandidates(snapshot, epoch, List.copyOf(selections), candidates, picker);
         return cached;
     }
 

@@ -19,7 +19,7 @@ import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.call.RegistryTimeTracker;
 import io.serviceregistry.client.internal.call.RequestIdAllocator;
 import io.serviceregistry.client.internal.channel.BearerToken;
-import io.serviceregistry.client.internal.channel.GrpcMemberSource;
+import io.serviceregistry.client.internal.channel.GrpcClusterMemberLister;
 import io.serviceregistry.client.internal.channel.GrpcRenewalStreams;
 import io.serviceregistry.client.internal.channel.GrpcWatchStreams;
 import io.serviceregistry.client.internal.channel.NodeChannelPool;
@@ -28,7 +28,7 @@ import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseCounters;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
-import io.serviceregistry.client.internal.lease.RegistrationEnvironment;
+import io.serviceregistry.client.internal.lease.RegistrationDependencies;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
@@ -36,7 +36,7 @@ import io.serviceregistry.client.internal.view.LiveServiceView;
 import io.serviceregistry.client.internal.watch.CountingWatchStreams;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import io.serviceregistry.client.internal.watch.SharedWatchStreams;
-import io.serviceregistry.client.internal.watch.WatchEnvironment;
+import io.serviceregistry.client.internal.watch.WatchDependencies;
 import io.serviceregistry.client.internal.watch.WatchListenerAdapter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -85,10 +85,10 @@ public final class ClientRuntime implements AutoCloseable {
     private final NodeSelector selector;
     private final CallExecutor caller;
     private final RegistryRpcs calls;
-    private final RegistrationEnvironment registrationEnvironment;
+    private final RegistrationDependencies registrationEnvironment;
     private final DaemonScheduler watcher;
     private final CountingWatchStreams watchStreams;
-    private final WatchEnvironment watchEnvironment;
+    private final WatchDependencies watchEnvironment;
     private final Set<ReconnectingWatch> watches = ConcurrentHashMap.newKeySet();
     private final LiveServiceView.Environment viewEnvironment;
     private final Set<LiveServiceView> views = ConcurrentHashMap.newKeySet();
@@ -119,17 +119,21 @@ public final class ClientRuntime implements AutoCloseable {
         });
         LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, selector::ring, random);
         streams.deliverTo(renewer);
-        registrationEnvironment = new RegistrationEnvironment(
+        registrationEnvironment = new RegistrationDependencies(
                 scheduler, calls, renewer, new Backoff(REGISTRATION_BACKOFF, random), InstantSource.system(), notifier);
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
         if (config.learnMembers()) {
             selector.setListener(new MemberDiscovery(
-                    config.addresses(), selector, new GrpcMemberSource(calls, channels, callbacks), scheduler, random));
+                    config.addresses(),
+                    selector,
+                    new GrpcClusterMemberLister(calls, channels, callbacks),
+                    scheduler,
+                    random));
         }
         // Watches get their own thread, so that a large snapshot does not delay lease renewals.
         watcher = new DaemonScheduler(config.name() + "-watcher");
         watchStreams = new CountingWatchStreams(new SharedWatchStreams(new GrpcWatchStreams(channels, watcher)));
-        watchEnvironment = new WatchEnvironment(
+        watchEnvironment = new WatchDependencies(
                 watcher,
                 watchStreams,
                 selector,
@@ -179,9 +183,9 @@ public final class ClientRuntime implements AutoCloseable {
         return new ClientStats(
                 caller.counts().snapshot(),
                 leases.leases(),
-                OpenResourceCounts.registrations(registrations, leases),
-                OpenResourceCounts.watches(watches),
-                OpenResourceCounts.views(views),
+                OpenHandleCounters.registrations(registrations, leases),
+                OpenHandleCounters.watches(watches),
+                OpenHandleCounters.views(views),
                 watchStreams.counts());
     }
 

@@ -52,7 +52,7 @@ public final class RegistryClientMetrics implements MeterBinder, AutoCloseable {
         }
         BoundMeters<RegistryClient> meters = new BoundMeters<>(registry, client, tags);
         CallTimers timers = new CallTimers(meters);
-        StatsMeters stats = new StatsMeters(meters);
+        ClientStatsMeters stats = new ClientStatsMeters(meters);
         stats.bindAll();
         for (String method : client.stats().calls().keySet()) {
             stats.bindMethod(method);

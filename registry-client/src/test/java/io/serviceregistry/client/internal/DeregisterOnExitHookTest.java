@@ -11,7 +11,7 @@ import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
-import io.serviceregistry.client.internal.lease.RegistrationEnvironment;
+import io.serviceregistry.client.internal.lease.RegistrationDependencies;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.FakeRegistrationRpcs;
 import io.serviceregistry.client.testkit.FakeRenewalStreams;
@@ -110,7 +110,7 @@ class DeregisterOnExitHookTest {
         AutoRenewedRegistration registration = new AutoRenewedRegistration(
                 InstanceSpec.of("payments", "i-" + registrations.size(), "http://10.0.0.7:8080"),
                 options,
-                new RegistrationEnvironment(
+                new RegistrationDependencies(
                         scheduler,
                         registry,
                         renewer,

@@ -26,12 +26,12 @@ import io.serviceregistry.client.internal.call.RequestIdAllocator;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
-import io.serviceregistry.client.internal.lease.RegistrationEnvironment;
+import io.serviceregistry.client.internal.lease.RegistrationDependencies;
 import io.serviceregistry.client.internal.lease.RenewalStreams;
+import io.serviceregistry.client.internal.member.ClusterMemberLister;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
-import io.serviceregistry.client.internal.member.MemberSource;
 import io.serviceregistry.client.internal.view.LiveServiceView;
-import io.serviceregistry.client.internal.watch.WatchEnvironment;
+import io.serviceregistry.client.internal.watch.WatchDependencies;
 import io.serviceregistry.client.internal.watch.WatchStreams;
 import io.serviceregistry.client.testkit.FakeMemberSource;
 import io.serviceregistry.client.testkit.FakeNodeTransport;
@@ -97,7 +97,7 @@ class ExceptionRecoveryTest {
             AutoRenewedRegistration registration = new AutoRenewedRegistration(
                     spec,
                     RegistrationOptions.DEFAULT,
-                    new RegistrationEnvironment(
+                    new RegistrationDependencies(
                             scheduler,
                             fault.wrap(RegistrationRpcs.class, registry),
                             renewer,
@@ -139,7 +139,7 @@ class ExceptionRecoveryTest {
                     ViewQuery.of("payments"),
                     new LiveServiceView.Environment(
                             scheduler,
-                            new WatchEnvironment(
+                            new WatchDependencies(
                                     scheduler,
                                     fault.wrap(WatchStreams.class, streams),
                                     new NodeSelector(List.of("a", "b"), new Random(1)),
@@ -178,7 +178,7 @@ class ExceptionRecoveryTest {
             selector.setListener(new MemberDiscovery(
                     List.of("a:1"),
                     selector,
-                    fault.wrap(MemberSource.class, members),
+                    fault.wrap(ClusterMemberLister.class, members),
                     scheduler,
                     fault.wrap(RandomGenerator.class, new SplittableRandom(1))));
             fault.arm();

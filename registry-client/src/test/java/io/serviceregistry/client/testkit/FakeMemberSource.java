@@ -1,7 +1,7 @@
 package io.serviceregistry.client.testkit;
 
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
-import io.serviceregistry.client.internal.member.MemberSource;
+import io.serviceregistry.client.internal.member.ClusterMemberLister;
 import io.serviceregistry.proto.v1.ListMembersResponse;
 import io.serviceregistry.proto.v1.Member;
 import io.serviceregistry.proto.v1.ResponseHeader;
@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** A fake cluster with a member list and nodes at given addresses. Records all requests. */
-public final class FakeMemberSource implements MemberSource {
+public final class FakeMemberSource implements ClusterMemberLister {
 
     private final SerialScheduler scheduler;
     private final Map<String, String> reachable = new HashMap<>();

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.CallKind;
+import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.RegistrationRpcs;
 import io.serviceregistry.client.internal.call.RequestIdAllocator;
@@ -103,22 +103,22 @@ public final class FakeRegistrationRpcs implements RegistrationRpcs {
 
     @Override
     public CompletableFuture<RegisterResponse> registerAs(RegisterRequest request) {
-        return reply(request, onRegister, RegisterResponse.class, CallKind.REPEATABLE_WRITE);
+        return reply(request, onRegister, RegisterResponse.class, CallRetrySafety.REPEATABLE_WRITE);
     }
 
     @Override
     public CompletableFuture<UpdateResponse> updateAs(UpdateRequest request) {
-        return reply(request, onUpdate, UpdateResponse.class, CallKind.REPEATABLE_WRITE);
+        return reply(request, onUpdate, UpdateResponse.class, CallRetrySafety.REPEATABLE_WRITE);
     }
 
     @Override
     public CompletableFuture<DeregisterResponse> deregister(DeregisterRequest.Builder request) {
-        return reply(request.build(), onDeregister, DeregisterResponse.class, CallKind.REPEATABLE_WRITE);
+        return reply(request.build(), onDeregister, DeregisterResponse.class, CallRetrySafety.REPEATABLE_WRITE);
     }
 
     @Override
     public CompletableFuture<GetInstanceResponse> getInstance(GetInstanceRequest request) {
-        return reply(request, onGet, GetInstanceResponse.class, CallKind.READ);
+        return reply(request, onGet, GetInstanceResponse.class, CallRetrySafety.READ);
     }
 
     @Override
@@ -126,7 +126,8 @@ public final class FakeRegistrationRpcs implements RegistrationRpcs {
         return Optional.empty();
     }
 
-    private <Q, R> CompletableFuture<R> reply(Q request, Function<Q, Object> script, Class<R> type, CallKind kind) {
+    private <Q, R> CompletableFuture<R> reply(
+            Q request, Function<Q, Object> script, Class<R> type, CallRetrySafety kind) {
         sent.add(request);
         CompletableFuture<R> future = new CompletableFuture<>();
         scheduler.schedule(delay.toNanos(), () -> {

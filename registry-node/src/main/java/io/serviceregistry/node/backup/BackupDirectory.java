@@ -1,6 +1,6 @@
 package io.serviceregistry.node.backup;
 
-import io.serviceregistry.node.backup.BackupSeries.Entry;
+import io.serviceregistry.node.backup.BackupFileNaming.Entry;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.codec.file.PeriodicFsyncStream;
@@ -24,12 +24,12 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * The files of one {@link BackupSeries}, in a directory that other nodes may share. Used by one thread; every method blocks on the disk.
+ * The files of one {@link BackupFileNaming}, in a directory that other nodes may share. Used by one thread; every method blocks on the disk.
  *
  * @param dataDir the node's data directory
  * @param reserveBytes the space that backups leave free for the Raft log, if they are on the file system of {@code dataDir}
  */
-public record BackupDirectory(Path path, BackupSeries series, Path dataDir, long reserveBytes) {
+public record BackupDirectory(Path path, BackupFileNaming series, Path dataDir, long reserveBytes) {
 
     /** Returns the backups of the series, newest first. */
     List<Entry> list() throws IOException {

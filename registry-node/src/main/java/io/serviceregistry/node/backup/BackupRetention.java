@@ -1,6 +1,6 @@
 package io.serviceregistry.node.backup;
 
-import io.serviceregistry.node.backup.BackupSeries.Entry;
+import io.serviceregistry.node.backup.BackupFileNaming.Entry;
 import java.util.List;
 
 /** Selects the backups of a series that may be deleted. Has no side effects. */

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.backup;
 
-import io.serviceregistry.node.backup.BackupSeries.Entry;
+import io.serviceregistry.node.backup.BackupFileNaming.Entry;
 import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.codec.file.BackupFile;
 import io.serviceregistry.node.codec.file.BackupMetadata;

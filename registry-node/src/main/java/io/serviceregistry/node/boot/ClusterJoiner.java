@@ -8,20 +8,20 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.membership.ClusterBootstrap;
+import io.serviceregistry.node.membership.DiskReplacementRequester;
 import io.serviceregistry.node.membership.LocalMembership;
-import io.serviceregistry.node.membership.LostDiskAdvice;
+import io.serviceregistry.node.membership.LostDiskRecoveryHint;
 import io.serviceregistry.node.membership.MembershipInfo;
-import io.serviceregistry.node.membership.NodePhase;
-import io.serviceregistry.node.membership.ReplacementRequester;
+import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.tls.NodeTls;
+import io.serviceregistry.node.peer.DiskReplacementGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
 import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
-import io.serviceregistry.node.peer.ReplacementGrpcClient;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.protocol.dns.DnsServer;
 import io.serviceregistry.node.protocol.grpc.NotReadyGrpcServer;
@@ -69,7 +69,7 @@ final class ClusterJoiner {
     private final int supportedLevel;
     private final Clock clock = new SystemClock();
     private final long createdAtNanos = clock.monotonicNanos();
-    private final ReplacementRequester replacement;
+    private final DiskReplacementRequester replacement;
     private volatile String reason = "";
     private @Nullable ProtocolServer peerServer;
 
@@ -78,10 +78,10 @@ final class ClusterJoiner {
         this.tls = tls;
         this.membership = membership;
         this.supportedLevel = supportedLevel;
-        this.replacement = new ReplacementRequester(
+        this.replacement = new DiskReplacementRequester(
                 config.cluster(),
                 membership,
-                new ReplacementGrpcClient(config.cluster().id(), tls, clock),
+                new DiskReplacementGrpcClient(config.cluster().id(), tls, clock),
                 clock,
                 Runnable::run); // no clients are served yet, so a disk write may block the connection's thread
     }
@@ -97,7 +97,7 @@ final class ClusterJoiner {
         peerServer.start();
         long startedAtNanos = clock.monotonicNanos();
         try (MembershipGrpcClient peers = peers()) {
-            while (membership.phase() == NodePhase.NEW && !tryBootstrap(queryPeers(peers))) {
+            while (membership.phase() == NodeMembershipPhase.NEW && !tryBootstrap(queryPeers(peers))) {
                 if (clientServers.isEmpty() && clock.monotonicNanos() - startedAtNanos >= FAST_POLL_PERIOD.toNanos()) {
                     clientServers = clientServers(quotas);
                     for (ProtocolServer door : clientServers) {
@@ -115,7 +115,7 @@ final class ClusterJoiner {
         LOG.info(
                 "Node {} has {} the cluster",
                 config.node().id(),
-                membership.phase() == NodePhase.JOINED ? "joined" : "bootstrapped");
+                membership.phase() == NodeMembershipPhase.JOINED ? "joined" : "bootstrapped");
     }
 
     /** Frees the peer port. Call this as late as possible, because the other bootstrap nodes may still need to reach this node. */
@@ -132,11 +132,11 @@ final class ClusterJoiner {
         http.add(config.consul().protocol(), () -> server -> {});
         http.add(config.eureka().protocol(), () -> server -> {});
         List<ProtocolServer> clientServers = new ArrayList<>();
-        clientServers.add(new NotReadyGrpcServer(PortListener.forClients(config, tls, quotas), this::notReady));
+        clientServers.add(new NotReadyGrpcServer(ListenerSettings.forClients(config, tls, quotas), this::notReady));
         if (config.dns().protocol().enabled()) {
             clientServers.add(new DnsServer(
-                    PortListener.forProtocol(config, config.dns().protocol(), tls, quotas),
-                    ComponentSettings.responseBudget(Runnable::run, clock),
+                    ListenerSettings.forProtocol(config, config.dns().protocol(), tls, quotas),
+                    ComponentSettingsMapper.responseBudget(Runnable::run, clock),
                     config.dns()));
         }
         clientServers.addAll(http.build(List.of(new NotReadyRoutes(this::notReady)), CallMetricsRecorder.NONE));
@@ -146,7 +146,8 @@ final class ClusterJoiner {
     private ProtocolServer newPeerServer(PortQuotas quotas) {
         BindableService introductions = new MembershipGrpcService(
                 config.cluster().id(), membership, List::of, announced -> List.of(), supportedLevel);
-        return new PeerServer(config.node().id(), PortListener.forPeers(config, tls, quotas), List.of(introductions));
+        return new PeerServer(
+                config.node().id(), ListenerSettings.forPeers(config, tls, quotas), List.of(introductions));
     }
 
     private NotServingException notReady() {
@@ -160,7 +161,7 @@ final class ClusterJoiner {
             return true;
         }
         boolean outsider = decision instanceof ClusterBootstrap.AwaitInvitation;
-        String advice = LostDiskAdvice.of(membership.info(), peerStates);
+        String advice = LostDiskRecoveryHint.of(membership.info(), peerStates);
         if (outsider && config.membership().autoReplace()) {
             replacement.poll();
             advice = replacementStatus() + advice;

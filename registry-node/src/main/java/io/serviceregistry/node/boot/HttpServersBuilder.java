@@ -1,10 +1,10 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.node.config.NodeConfig;
-import io.serviceregistry.node.config.section.ProtocolConfig;
+import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
-import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Collects HTTP routes by port, and builds one server for each port. APIs that are configured with the same port share a server. */
 final class HttpServersBuilder {
-    private record PortRoutes(PortListener listener, List<HttpRoutes> routes) {}
+    private record PortRoutes(ListenerSettings listener, List<HttpRoutes> routes) {}
 
     private final NodeConfig config;
     private final NodeTls tls;
@@ -33,14 +33,15 @@ final class HttpServersBuilder {
 
     /** Adds routes to the node's main HTTP port. Does nothing if the node has no HTTP port. */
     void add(Supplier<List<HttpRoutes>> routes) {
-        PortListener.forHttp(config, tls, quotas)
+        ListenerSettings.forHttp(config, tls, quotas)
                 .ifPresent(listener -> routesOn(listener).addAll(routes.get()));
     }
 
     /** Adds the routes of an API if it is enabled: to its own port if it has one, otherwise to the main HTTP port. */
-    void add(ProtocolConfig protocol, Supplier<HttpRoutes> routes) {
+    void add(CompatApiConfig protocol, Supplier<HttpRoutes> routes) {
         if (protocol.enabled() && protocol.hasOwnPort()) {
-            routesOn(PortListener.forProtocol(config, protocol, tls, quotas)).add(routes.get());
+            routesOn(ListenerSettings.forProtocol(config, protocol, tls, quotas))
+                    .add(routes.get());
         } else if (protocol.enabled()) {
             add(() -> List.of(routes.get()));
         }
@@ -57,7 +58,7 @@ final class HttpServersBuilder {
                 .toList();
     }
 
-    private List<HttpRoutes> routesOn(PortListener listener) {
+    private List<HttpRoutes> routesOn(ListenerSettings listener) {
         return byPort.computeIfAbsent(listener.address().getPort(), port -> new PortRoutes(listener, new ArrayList<>()))
                 .routes();
     }

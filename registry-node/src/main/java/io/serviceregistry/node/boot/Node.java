@@ -74,7 +74,7 @@ public final class Node {
         }
         member.join();
         if (config.backup().dir().isPresent()) {
-            new ScheduledBackups(config, components.roster, components.replica)
+            new BackupSchedulerWiring(config, components.roster, components.replica)
                     .start(components.membership, Objects.requireNonNull(metrics), threads.scheduledBackups());
         }
         LOG.info(
@@ -87,12 +87,12 @@ public final class Node {
                 config.self().raft());
     }
 
-    private ClientServers clientServers() {
+    private ClientProtocolServers clientServers() {
         ApiOperations operations = components.apiOperations();
         NodeMetrics bound = new NodeMetrics();
         metrics = bound;
         new NodeMetricsBinder(bound).bind(components);
-        return new ClientServers(
+        return new ClientProtocolServers(
                 config,
                 components.tls,
                 components.quotas,

@@ -39,7 +39,7 @@ final class NodeBackgroundTasks {
         threads.certificates().scheduleWithFixedDelay(node.tls::reload, reloadNanos, reloadNanos, TimeUnit.NANOSECONDS);
         startWatchdog();
         if (node.membership.isReplacing()) {
-            new ReplacementPoller(node.config, node.membership, node.raft.consensus(), node::isReady, node.threads)
+            new DiskReplacementPoller(node.config, node.membership, node.raft.consensus(), node::isReady, node.threads)
                     .start(node.tls);
         }
     }

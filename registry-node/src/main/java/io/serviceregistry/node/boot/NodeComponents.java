@@ -31,20 +31,21 @@ import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.health.HealthCheckCoordinator;
+import io.serviceregistry.node.membership.DiskReplacementHandler;
 import io.serviceregistry.node.membership.LocalMembership;
+import io.serviceregistry.node.membership.MemberRemovalDetector;
 import io.serviceregistry.node.membership.MembershipChanger;
 import io.serviceregistry.node.membership.MembershipClient;
 import io.serviceregistry.node.membership.RaftTopology;
-import io.serviceregistry.node.membership.RemovalDetector;
-import io.serviceregistry.node.membership.ReplacementHandler;
 import io.serviceregistry.node.membership.address.AddressBook;
 import io.serviceregistry.node.membership.address.AddressGossip;
 import io.serviceregistry.node.membership.address.GossipedTopology;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
-import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTls;
-import io.serviceregistry.node.peer.AddressGrpcClient;
+import io.serviceregistry.node.peer.AddressGossipGrpcClient;
+import io.serviceregistry.node.peer.DiskReplacementGrpcService;
 import io.serviceregistry.node.peer.HealthCheckGrpcClient;
 import io.serviceregistry.node.peer.HealthCheckGrpcService;
 import io.serviceregistry.node.peer.MembershipGrpcClient;
@@ -52,9 +53,8 @@ import io.serviceregistry.node.peer.MembershipGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcClient;
 import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerServer;
-import io.serviceregistry.node.peer.ReplacementGrpcService;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
-import io.serviceregistry.node.raft.LogRepair;
+import io.serviceregistry.node.raft.LogRepairMonitor;
 import io.serviceregistry.node.raft.RaftDependencies;
 import io.serviceregistry.node.raft.RatisNode;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
@@ -83,12 +83,12 @@ final class NodeComponents {
     final DataDirectory directory;
     final NodeThreads threads;
     final RatisNode raft;
-    final LogRepair repair;
+    final LogRepairMonitor repair;
     final DiskMonitor diskMonitor;
     final AddressBook addressBook;
     final ClusterTopology roster;
     final AddressGossip addresses;
-    final RemovalDetector removal;
+    final MemberRemovalDetector removal;
     final PeerGrpcClient peers;
     final Replica replica;
     final HealthCheckCoordinator checks;
@@ -123,7 +123,7 @@ final class NodeComponents {
         this.threads = NodeThreads.create(config.node().id(), faults);
         this.clock = new SystemClock();
         this.quotas = hooks.quotas(config, clock);
-        ReplicaSettings settings = ComponentSettings.replica(config, hooks.supportedLevel());
+        ReplicaSettings settings = ComponentSettingsMapper.replica(config, hooks.supportedLevel());
         ReplicaThreads replicaThreads = threads.forReplica();
         ReplicaState state = new ReplicaState(settings, replicaThreads, this::onConsistencyResult);
         ViewPublisher views = state.views();
@@ -134,7 +134,7 @@ final class NodeComponents {
         this.addressBook = new AddressBook(config.node().id(), directory.addresses(threads.snapshot()));
         addressBook.announce(config.node().id(), config.self().addresses());
         this.raft = hooks.raft(
-                ComponentSettings.raft(config, membership.phase(), directory.raft()),
+                ComponentSettingsMapper.raft(config, membership.phase(), directory.raft()),
                 new RaftDependencies(
                         state.applier(),
                         faults,
@@ -155,15 +155,15 @@ final class NodeComponents {
                 config.node().id(),
                 List.of(roster, logged, config.cluster()),
                 addressBook,
-                new AddressGrpcClient(config.cluster().id(), config.node().id(), tls, clock),
+                new AddressGossipGrpcClient(config.cluster().id(), config.node().id(), tls, clock),
                 raft::onAddressChange);
         MembershipClient.Factory dialler = nodes ->
                 new MembershipGrpcClient(config.cluster().id(), config.node().id(), nodes, tls, clock);
-        this.removal = new RemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
+        this.removal = new MemberRemovalDetector(config.node().id(), roster, config.cluster(), membership, dialler);
         this.peers = PeerGrpcClient.of(roster, config.node().id(), tls, clock);
         this.replica = new Replica(
                 settings, state, hooks.replicator(raft, views), raft.consensus(), peers, clock, replicaThreads);
-        this.repair = new LogRepair(raft, replica.writes(), views, threads.snapshot(), faults);
+        this.repair = new LogRepairMonitor(raft, replica.writes(), views, threads.snapshot(), faults);
         this.checks = new HealthCheckCoordinator(
                 config,
                 roster,
@@ -193,12 +193,12 @@ final class NodeComponents {
         this.reads = new ConsistentViewProvider(
                 hooks.readBarrier(raft, views, replica.barrier()), views, self, threads.timer());
         this.admission = new AdmissionControl(self, auth, views, replica.barrier(), hooks::onAdmission);
-        this.responses = ComponentSettings.responseBudget(threads.rpc(), clock);
+        this.responses = ComponentSettingsMapper.responseBudget(threads.rpc(), clock);
         this.control =
                 new MembershipChanger(roster, raft.consensus(), raft, peers, membership, dialler, addressBook, views);
         this.peerServer = new PeerServer(
                 config.node().id(),
-                PortListener.forPeers(config, tls, quotas),
+                ListenerSettings.forPeers(config, tls, quotas),
                 List.of(
                         new PeerGrpcService(
                                 roster,
@@ -208,9 +208,9 @@ final class NodeComponents {
                                 state.digests()::at,
                                 self::status),
                         new HealthCheckGrpcService(roster, checks),
-                        new ReplacementGrpcService(
+                        new DiskReplacementGrpcService(
                                 roster.id(),
-                                new ReplacementHandler(
+                                new DiskReplacementHandler(
                                         control, config.membership().autoReplace())),
                         new MembershipGrpcService(
                                 roster.id(),

@@ -3,14 +3,14 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.health.HealthCheckCounters;
 import io.serviceregistry.node.lease.RenewalBatcher;
-import io.serviceregistry.node.metrics.Metric;
+import io.serviceregistry.node.metrics.MetricDefinition;
 import io.serviceregistry.node.metrics.NodeMetrics;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.PortLimitKind;
@@ -18,7 +18,7 @@ import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.raft.RatisNode;
-import io.serviceregistry.node.replica.ChangeCounters;
+import io.serviceregistry.node.replica.InstanceChangeCounters;
 import io.serviceregistry.node.replica.Replica;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
@@ -26,7 +26,7 @@ import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.write.WritePath;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.watch.WatchCounters;
 import io.serviceregistry.node.watch.WatchHub;
@@ -65,60 +65,66 @@ final class NodeMetricsBinder {
     private void bindStatus(Supplier<NodeStatusReport> source) {
         StatusSnapshot status = new StatusSnapshot(source);
         metrics.beforeEachScrape(status::refresh);
-        metrics.gauge(Metric.VERSION, () -> 1, "version", NodeVersion.CURRENT);
-        status.gauge(Metric.READY, now -> flag(now.ready()));
+        metrics.gauge(MetricDefinition.VERSION, () -> 1, "version", NodeVersion.CURRENT);
+        status.gauge(MetricDefinition.READY, now -> flag(now.ready()));
         for (Role role : Role.values()) {
-            status.gauge(Metric.RAFT_ROLE, now -> flag(now.role() == role), "role", tag(role));
+            status.gauge(MetricDefinition.RAFT_ROLE, now -> flag(now.role() == role), "role", tag(role));
         }
-        status.gauge(Metric.RAFT_TERM, NodeStatusReport::term);
-        status.gauge(Metric.RAFT_LEADER_KNOWN, now -> flag(!now.leaderId().isEmpty()));
-        status.gauge(Metric.REVISION, now -> now.state().revision());
-        status.gauge(Metric.REGISTRY_TIME, now -> now.state().timeMillis() / MILLIS);
-        status.gauge(Metric.INSTANCES, NodeStatusReport::instances);
-        status.gauge(Metric.LEASES, NodeStatusReport::leases);
-        status.gauge(Metric.SERVICES, NodeStatusReport::services);
-        status.gauge(Metric.AGREED_INDEX, now -> now.agreement().agreedIndex());
-        status.gauge(Metric.COMPARED_INDEX, now -> now.agreement().comparedIndex());
-        status.gauge(Metric.DIVERGED, now -> flag(now.agreement().divergence().isPresent()));
-        status.gauge(Metric.STORAGE_REPAIRING, now -> flag(now.repairing()));
-        status.gauge(Metric.DISK_SLOW, now -> now.diskSlowMillis() / MILLIS);
-        status.gauge(Metric.FEATURE_LEVEL, NodeStatusReport::featureLevel);
-        status.gauge(Metric.FEATURE_LEVEL_SUPPORTED, NodeStatusReport::supportedFeatureLevel);
-        status.gauge(Metric.SNAPSHOT_INDEX, NodeStatusReport::snapshotIndex);
+        status.gauge(MetricDefinition.RAFT_TERM, NodeStatusReport::term);
+        status.gauge(
+                MetricDefinition.RAFT_LEADER_KNOWN, now -> flag(!now.leaderId().isEmpty()));
+        status.gauge(MetricDefinition.REVISION, now -> now.state().revision());
+        status.gauge(MetricDefinition.REGISTRY_TIME, now -> now.state().timeMillis() / MILLIS);
+        status.gauge(MetricDefinition.INSTANCES, NodeStatusReport::instances);
+        status.gauge(MetricDefinition.LEASES, NodeStatusReport::leases);
+        status.gauge(MetricDefinition.SERVICES, NodeStatusReport::services);
+        status.gauge(MetricDefinition.AGREED_INDEX, now -> now.agreement().agreedIndex());
+        status.gauge(MetricDefinition.COMPARED_INDEX, now -> now.agreement().comparedIndex());
+        status.gauge(
+                MetricDefinition.DIVERGED,
+                now -> flag(now.agreement().divergence().isPresent()));
+        status.gauge(MetricDefinition.STORAGE_REPAIRING, now -> flag(now.repairing()));
+        status.gauge(MetricDefinition.DISK_SLOW, now -> now.diskSlowMillis() / MILLIS);
+        status.gauge(MetricDefinition.FEATURE_LEVEL, NodeStatusReport::featureLevel);
+        status.gauge(MetricDefinition.FEATURE_LEVEL_SUPPORTED, NodeStatusReport::supportedFeatureLevel);
+        status.gauge(MetricDefinition.SNAPSHOT_INDEX, NodeStatusReport::snapshotIndex);
     }
 
-    private void bindRepairs(RepairRecorder ofDirectory, RepairRecorder ofRaft) {
-        for (RepairRecorder.Kind kind : RepairRecorder.Kind.values()) {
+    private void bindRepairs(StorageRepairRecorder ofDirectory, StorageRepairRecorder ofRaft) {
+        for (StorageRepairRecorder.Kind kind : StorageRepairRecorder.Kind.values()) {
             metrics.counter(
-                    Metric.STORAGE_REPAIRS, () -> ofDirectory.count(kind) + ofRaft.count(kind), "kind", kind.label());
+                    MetricDefinition.STORAGE_REPAIRS,
+                    () -> ofDirectory.count(kind) + ofRaft.count(kind),
+                    "kind",
+                    kind.label());
         }
     }
 
     private void bindTls(NodeTls tls, Clock clock) {
         metrics.gauge(
-                Metric.CERTIFICATE_EXPIRES,
+                MetricDefinition.CERTIFICATE_EXPIRES,
                 () -> tls.mode().acceptsTls()
                         ? (tls.status().expiresAtMillis() - clock.wallMillis()) / MILLIS
                         : Double.NaN);
-        metrics.counter(Metric.TLS_FAILURES, tls.handshakes()::failures);
-        metrics.counter(Metric.TLS_PLAINTEXT, tls.handshakes()::plaintextConnections);
+        metrics.counter(MetricDefinition.TLS_FAILURES, tls.handshakes()::failures);
+        metrics.counter(MetricDefinition.TLS_PLAINTEXT, tls.handshakes()::plaintextConnections);
     }
 
     private void bindAccess(AuthServices auth, AdmissionControl admission, ViewPublisher views) {
         metrics.gauge(
-                Metric.ACCESS_CLOSED,
+                MetricDefinition.ACCESS_CLOSED,
                 () -> auth.effectiveAccess(views.current()).enforced() ? 1 : 0);
-        metrics.counter(Metric.ANONYMOUS_CALLS, admission::anonymousCalls);
-        metrics.counter(Metric.AUDIT_LOST, auth.audit()::lost);
+        metrics.counter(MetricDefinition.ANONYMOUS_CALLS, admission::anonymousCalls);
+        metrics.counter(MetricDefinition.AUDIT_LOST, auth.audit()::lost);
     }
 
     private void bindPorts(PortQuotas quotas) {
         for (ConnectionQuota quota : quotas.all()) {
-            metrics.gauge(Metric.PORT_CONNECTIONS, quota::served, "port", quota.name());
-            metrics.gauge(Metric.PORT_CAPACITY, quota.limits()::connections, "port", quota.name());
+            metrics.gauge(MetricDefinition.PORT_CONNECTIONS, quota::served, "port", quota.name());
+            metrics.gauge(MetricDefinition.PORT_CAPACITY, quota.limits()::connections, "port", quota.name());
             for (PortLimitKind limit : PortLimitKind.values()) {
                 metrics.counter(
-                        Metric.PORT_REFUSALS,
+                        MetricDefinition.PORT_REFUSALS,
                         () -> quota.rejections().count(limit),
                         "port",
                         quota.name(),
@@ -130,29 +136,30 @@ final class NodeMetricsBinder {
 
     private void bindChecks(HealthCheckCounters counts) {
         for (CheckStatus status : CheckStatus.values()) {
-            metrics.gauge(Metric.CHECKS, counts.checks(status)::sum, "status", tag(status));
+            metrics.gauge(MetricDefinition.CHECKS, counts.checks(status)::sum, "status", tag(status));
         }
-        metrics.gauge(Metric.CHECKS_OWNED, counts.owned()::sum);
-        metrics.counter(Metric.CHECK_PROBES, counts.probes()::sum);
+        metrics.gauge(MetricDefinition.CHECKS_OWNED, counts.owned()::sum);
+        metrics.counter(MetricDefinition.CHECK_PROBES, counts.probes()::sum);
         for (HealthCheckCounters.ConfirmationResult opinion : HealthCheckCounters.ConfirmationResult.values()) {
-            metrics.counter(Metric.CHECK_OPINIONS, counts.confirmations(opinion)::sum, "outcome", tag(opinion));
+            metrics.counter(
+                    MetricDefinition.CHECK_OPINIONS, counts.confirmations(opinion)::sum, "outcome", tag(opinion));
         }
     }
 
     private void bindRaft(RatisNode raft, ViewPublisher views) {
         ConsensusView consensus = raft.consensus();
-        metrics.gauge(Metric.RAFT_COMMIT_INDEX, consensus::commitIndex);
-        metrics.gauge(Metric.RAFT_APPLIED_INDEX, consensus::appliedIndex);
+        metrics.gauge(MetricDefinition.RAFT_COMMIT_INDEX, consensus::commitIndex);
+        metrics.gauge(MetricDefinition.RAFT_APPLIED_INDEX, consensus::appliedIndex);
         // Reads the applied index first, so that entries applied between the two reads cannot make the lag negative.
-        metrics.gauge(Metric.RAFT_APPLY_LAG, () -> {
+        metrics.gauge(MetricDefinition.RAFT_APPLY_LAG, () -> {
             long applied = consensus.appliedIndex();
             return Math.max(0, consensus.commitIndex() - applied);
         });
-        metrics.gauge(Metric.SNAPSHOT_AGE, () -> {
+        metrics.gauge(MetricDefinition.SNAPSHOT_AGE, () -> {
             long snapshot = raft.snapshotTimeMillis();
             return Math.max(0, views.current().image().timeMillis() - snapshot) / MILLIS;
         });
-        metrics.gauge(Metric.SNAPSHOT_DURATION, () -> raft.snapshotNanos() / NANOS);
+        metrics.gauge(MetricDefinition.SNAPSHOT_DURATION, () -> raft.snapshotNanos() / NANOS);
     }
 
     private void bindReplica(Replica replica) {
@@ -162,52 +169,52 @@ final class NodeMetricsBinder {
         // Counted from the state, because the node's status lists only a limited number of services in
         // self-preservation.
         metrics.gauge(
-                Metric.SERVICES_HELD,
+                MetricDefinition.SERVICES_HELD,
                 () -> servicesInSelfPreservation(views.current().image()));
     }
 
-    private void bindWrites(WritePath writes, RenewalBatcher renewals, ChangeCounters changes) {
+    private void bindWrites(WritePath writes, RenewalBatcher renewals, InstanceChangeCounters changes) {
         for (WritePriority lane : WritePriority.values()) {
-            metrics.gauge(Metric.LANE_DEPTH, () -> writes.depth(lane), "lane", tag(lane));
-            metrics.counter(Metric.LANE_SHED, () -> writes.shed(lane), "lane", tag(lane));
+            metrics.gauge(MetricDefinition.LANE_DEPTH, () -> writes.depth(lane), "lane", tag(lane));
+            metrics.counter(MetricDefinition.LANE_SHED, () -> writes.shed(lane), "lane", tag(lane));
         }
-        metrics.counter(Metric.ENTRIES_PROPOSED, writes::entriesProposed);
-        metrics.counter(Metric.COMMANDS_PROPOSED, writes::commandsProposed);
+        metrics.counter(MetricDefinition.ENTRIES_PROPOSED, writes::entriesProposed);
+        metrics.counter(MetricDefinition.COMMANDS_PROPOSED, writes::commandsProposed);
         for (ChangeReason reason : ChangeReason.values()) {
-            metrics.counter(Metric.CHANGES, () -> changes.of(reason), "reason", tag(reason));
+            metrics.counter(MetricDefinition.CHANGES, () -> changes.of(reason), "reason", tag(reason));
         }
-        metrics.counter(Metric.RENEWALS, renewals::renewals);
-        metrics.counter(Metric.RENEWAL_BATCHES, renewals::batches);
-        metrics.counter(Metric.RENEWALS_SHED, renewals::rejected);
+        metrics.counter(MetricDefinition.RENEWALS, renewals::renewals);
+        metrics.counter(MetricDefinition.RENEWAL_BATCHES, renewals::batches);
+        metrics.counter(MetricDefinition.RENEWALS_SHED, renewals::rejected);
     }
 
     private void bindReads(ConsistentViewProvider reads, CoalescedReadBarrier barrier) {
         for (Level level : Level.values()) {
-            metrics.counter(Metric.READS, () -> reads.reads(level), "consistency", tag(level));
+            metrics.counter(MetricDefinition.READS, () -> reads.reads(level), "consistency", tag(level));
         }
-        metrics.gauge(Metric.READS_WAITING, reads::waiting);
-        metrics.counter(Metric.READ_BARRIERS, barrier::confirmedRounds);
-        metrics.counter(Metric.READ_BARRIER_DOUBTS, barrier::retries);
-        metrics.gauge(Metric.READ_AGE, () -> {
+        metrics.gauge(MetricDefinition.READS_WAITING, reads::waiting);
+        metrics.counter(MetricDefinition.READ_BARRIERS, barrier::confirmedRounds);
+        metrics.counter(MetricDefinition.READ_BARRIER_DOUBTS, barrier::retries);
+        metrics.gauge(MetricDefinition.READ_AGE, () -> {
             OptionalLong ageMillis = barrier.ageMillis();
             return ageMillis.isPresent() ? ageMillis.getAsLong() / MILLIS : Double.NaN;
         });
     }
 
     private void bindResponses(ResponseMemoryPool budget) {
-        metrics.gauge(Metric.RESPONSE_MEMORY, budget::usedBytes);
-        metrics.gauge(Metric.RESPONSES_WAITING, budget::waiting);
-        metrics.counter(Metric.RESPONSE_DISCONNECTS, budget::disconnects);
+        metrics.gauge(MetricDefinition.RESPONSE_MEMORY, budget::usedBytes);
+        metrics.gauge(MetricDefinition.RESPONSES_WAITING, budget::waiting);
+        metrics.counter(MetricDefinition.RESPONSE_DISCONNECTS, budget::disconnects);
     }
 
     private void bindWatches(WatchHub watches) {
-        metrics.gauge(Metric.WATCH_STREAMS, watches::open);
-        metrics.gauge(Metric.WATCH_LAG, watches::maxLag);
+        metrics.gauge(MetricDefinition.WATCH_STREAMS, watches::open);
+        metrics.gauge(MetricDefinition.WATCH_LAG, watches::maxLag);
         WatchCounters counts = watches.counts();
-        metrics.counter(Metric.WATCH_RESPONSES, counts::sent);
-        metrics.counter(Metric.WATCH_CUT, counts::dropped);
+        metrics.counter(MetricDefinition.WATCH_RESPONSES, counts::sent);
+        metrics.counter(MetricDefinition.WATCH_CUT, counts::dropped);
         for (Reason reason : Reason.values()) {
-            metrics.counter(Metric.WATCH_RESYNCS, () -> counts.resyncs(reason), "reason", tag(reason));
+            metrics.counter(MetricDefinition.WATCH_RESYNCS, () -> counts.resyncs(reason), "reason", tag(reason));
         }
     }
 
@@ -237,7 +244,7 @@ final class NodeMetricsBinder {
             latest = source.get();
         }
 
-        void gauge(Metric metric, ToDoubleFunction<NodeStatusReport> value, String... tags) {
+        void gauge(MetricDefinition metric, ToDoubleFunction<NodeStatusReport> value, String... tags) {
             metrics.gauge(metric, () -> value.applyAsDouble(latest), tags);
         }
     }

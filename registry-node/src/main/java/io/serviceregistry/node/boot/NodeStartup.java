@@ -10,10 +10,10 @@ import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.membership.LocalMembership;
-import io.serviceregistry.node.membership.NodePhase;
+import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.raft.storage.SnapshotPreload;
 import io.serviceregistry.node.time.SystemClock;
@@ -50,7 +50,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
             requireFreePorts(tls);
             ClusterJoiner joiner = new ClusterJoiner(config, tls, membership, hooks.supportedLevel());
             try {
-                if (membership.phase() == NodePhase.NEW) {
+                if (membership.phase() == NodeMembershipPhase.NEW) {
                     joiner.await();
                 }
                 node = new Node(new NodeComponents(config, tls, auth, faults, directory, membership, preload, hooks));
@@ -80,7 +80,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
                 config.node().id(),
                 config.cluster().members().stream().map(ClusterMember::id).toList(),
                 directory.membership());
-        if (membership.phase() == NodePhase.REMOVED) {
+        if (membership.phase() == NodeMembershipPhase.REMOVED) {
             throw new StartException(
                     ExitCode.REMOVED,
                     "node.data-dir: " + config.node().dataDir() + " belongs to a node that was removed from the cluster"
@@ -94,7 +94,7 @@ record NodeStartup(NodeConfig config, FaultHandler faults, NodeTestHooks hooks) 
      * Fails early if a port is in use. The servers start after Raft, so the node would otherwise bootstrap or join a cluster and then exit.
      */
     private void requireFreePorts(NodeTls tls) throws PortInUseException, IOException {
-        for (PortListener listener : PortListener.all(config, tls, PortQuotas.of(config, new SystemClock()))) {
+        for (ListenerSettings listener : ListenerSettings.all(config, tls, PortQuotas.of(config, new SystemClock()))) {
             listener.requireFree();
         }
     }

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.boot;
 
 import io.serviceregistry.checks.AddressFilter;
-import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.net.limits.PortQuotas;
@@ -33,7 +33,7 @@ interface NodeTestHooks {
     }
 
     /** Called whenever an API operation requests admission for an action. */
-    default void onAdmission(ApiCaller caller, ApiAction action) {}
+    default void onAdmission(ApiCaller caller, ApiRequestKind action) {}
 
     /** Returns the connection limits of the node's ports. */
     default PortQuotas quotas(NodeConfig config, Clock clock) {

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.corrupt;
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.text;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.corrupt;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
@@ -25,7 +25,7 @@ import org.pcollections.TreePMap;
 final class AccessCodec {
     private AccessCodec() {}
 
-    static void register(CommandFormats formats) {
+    static void register(CommandCodecRegistry formats) {
         formats.encoder(SetGrant.class, AccessCodec::encodeSetGrant);
         formats.decoder(CommandCase.SET_GRANT, LoggedCommand::getSetGrant, AccessCodec::setGrant);
         formats.encoder(

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.require;
-import static io.serviceregistry.node.codec.FieldChecks.requireAtMost;
-import static io.serviceregistry.node.codec.FieldChecks.text;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.requireAtMost;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
@@ -26,7 +26,7 @@ import io.serviceregistry.proto.log.v1.SetWideOverride;
 final class CatalogCommandCodec {
     private CatalogCommandCodec() {}
 
-    static void register(CommandFormats formats) {
+    static void register(CommandCodecRegistry formats) {
         formats.encoder(RegisterInstance.class, CatalogCommandCodec::encodeRegister);
         formats.decoder(CommandCase.REGISTER, LoggedCommand::getRegister, CatalogCommandCodec::registerInstance);
         formats.encoder(UpdateInstance.class, CatalogCommandCodec::encodeUpdate);
@@ -36,11 +36,11 @@ final class CatalogCommandCodec {
         formats.encoder(
                 DeregisterInstance.class,
                 (command, out) -> out.getDeregisterBuilder()
-                        .setKey(ModelCodec.toProto(command.key()))
+                        .setKey(SharedTypesCodec.toProto(command.key()))
                         .setLeaseId(command.leaseId()));
         formats.decoder(CommandCase.DEREGISTER, LoggedCommand::getDeregister, proto -> {
             require(proto.hasKey(), proto, "key");
-            return new DeregisterInstance(ModelCodec.key(proto.getKey()), proto.getLeaseId());
+            return new DeregisterInstance(SharedTypesCodec.key(proto.getKey()), proto.getLeaseId());
         });
         formats.encoder(
                 RemoveCritical.class,
@@ -58,7 +58,7 @@ final class CatalogCommandCodec {
         formats.encoder(ClearOverride.class, CatalogCommandCodec::encodeClearOverride);
         formats.decoder(CommandCase.CLEAR_OVERRIDE, LoggedCommand::getClearOverride, proto -> {
             require(proto.hasKey(), proto, "key");
-            return new ClearOverride(OverrideScope.of(ModelCodec.key(proto.getKey())));
+            return new ClearOverride(OverrideScope.of(SharedTypesCodec.key(proto.getKey())));
         });
         formats.decoder(CommandCase.CLEAR_WIDE_OVERRIDE, LoggedCommand::getClearWideOverride, proto -> {
             require(proto.hasScope(), proto, "scope");
@@ -81,7 +81,7 @@ final class CatalogCommandCodec {
                     + " (expected: 0 with condition " + command.condition() + ')');
         }
         var register = io.serviceregistry.proto.log.v1.RegisterInstance.newBuilder()
-                .setSpec(ModelCodec.toProto(command.spec()))
+                .setSpec(SharedTypesCodec.toProto(command.spec()))
                 .setExpectedRevision(command.expectedRevision());
         out.setRegister(
                 switch (command.condition()) {
@@ -102,26 +102,29 @@ final class CatalogCommandCodec {
             case CONDITION_NOT_SET -> Condition.NONE;
         };
         return new RegisterInstance(
-                ModelCodec.spec(proto.getSpec()), condition, proto.getPreviousLeaseId(), proto.getExpectedRevision());
+                SharedTypesCodec.spec(proto.getSpec()),
+                condition,
+                proto.getPreviousLeaseId(),
+                proto.getExpectedRevision());
     }
 
     private static void encodeUpdate(UpdateInstance command, LoggedCommand.Builder out) {
         var update = out.getUpdateBuilder()
-                .setKey(ModelCodec.toProto(command.key()))
+                .setKey(SharedTypesCodec.toProto(command.key()))
                 .setLeaseId(command.leaseId())
                 .setExpectedRevision(command.expectedRevision())
                 .setWeight(command.weight());
         if (command.status() != null) {
-            update.setStatus(ModelCodec.toProto(command.status()));
+            update.setStatus(SharedTypesCodec.toProto(command.status()));
         }
         if (command.metadata() != null) {
-            update.setMetadata(Metadata.newBuilder().addAllEntries(ModelCodec.toProto(command.metadata())));
+            update.setMetadata(Metadata.newBuilder().addAllEntries(SharedTypesCodec.toProto(command.metadata())));
         }
         if (command.checks() != null) {
             update.setChecks(Checks.newBuilder().addAllChecks(CheckCodec.toProto(command.checks())));
         }
         if (command.origin() != null) {
-            update.setOrigin(ModelCodec.toProto(command.origin()));
+            update.setOrigin(SharedTypesCodec.toProto(command.origin()));
         }
     }
 
@@ -130,19 +133,21 @@ final class CatalogCommandCodec {
         rejectUnknown(proto.getMetadata());
         rejectUnknown(proto.getChecks());
         return new UpdateInstance(
-                ModelCodec.key(proto.getKey()),
+                SharedTypesCodec.key(proto.getKey()),
                 proto.getLeaseId(),
                 proto.getExpectedRevision(),
-                ModelCodec.optionalStatus(proto.getStatus(), "UpdateInstance"),
-                proto.hasMetadata() ? ModelCodec.metadata(proto.getMetadata().getEntriesList()) : null,
+                SharedTypesCodec.optionalStatus(proto.getStatus(), "UpdateInstance"),
+                proto.hasMetadata()
+                        ? SharedTypesCodec.metadata(proto.getMetadata().getEntriesList())
+                        : null,
                 proto.hasChecks() ? CheckCodec.checks(proto.getChecks().getChecksList()) : null,
                 proto.getWeight(),
-                proto.hasOrigin() ? ModelCodec.origin(proto.getOrigin()) : null);
+                proto.hasOrigin() ? SharedTypesCodec.origin(proto.getOrigin()) : null);
     }
 
     private static void encodeReportCheck(ReportCheck command, LoggedCommand.Builder out) {
         var report = out.getReportCheckBuilder()
-                .setKey(ModelCodec.toProto(command.key()))
+                .setKey(SharedTypesCodec.toProto(command.key()))
                 .setLeaseId(command.leaseId())
                 .setName(text(command.name(), "name"))
                 .setStatusValue(command.status().number())
@@ -155,7 +160,7 @@ final class CatalogCommandCodec {
     private static ReportCheck reportCheck(io.serviceregistry.proto.log.v1.ReportCheck proto) {
         require(proto.hasKey(), proto, "key");
         return new ReportCheck(
-                ModelCodec.key(proto.getKey()),
+                SharedTypesCodec.key(proto.getKey()),
                 proto.getLeaseId(),
                 proto.getName(),
                 CheckCodec.status(proto, proto.getStatusValue()),
@@ -164,7 +169,7 @@ final class CatalogCommandCodec {
     }
 
     private static void encodeSetOverride(SetOverride command, LoggedCommand.Builder out) {
-        var status = ModelCodec.toProto(command.status());
+        var status = SharedTypesCodec.toProto(command.status());
         String reason = text(command.reason(), "reason");
         String owner = text(command.owner(), "owner");
         if (command.scope().isWide()) {
@@ -187,8 +192,8 @@ final class CatalogCommandCodec {
     private static SetOverride setOverride(io.serviceregistry.proto.log.v1.SetOverride proto) {
         require(proto.hasKey(), proto, "key");
         return new SetOverride(
-                OverrideScope.of(ModelCodec.key(proto.getKey())),
-                ModelCodec.status(proto.getStatus(), "SetOverride"),
+                OverrideScope.of(SharedTypesCodec.key(proto.getKey())),
+                SharedTypesCodec.status(proto.getStatus(), "SetOverride"),
                 proto.getReason(),
                 proto.getOwner(),
                 proto.getExpiresAfterMillis());
@@ -198,7 +203,7 @@ final class CatalogCommandCodec {
         require(proto.hasScope(), proto, "scope");
         return new SetOverride(
                 OverrideScopeCodec.wide(proto.getScope()),
-                ModelCodec.status(proto.getStatus(), "SetWideOverride"),
+                SharedTypesCodec.status(proto.getStatus(), "SetWideOverride"),
                 proto.getReason(),
                 proto.getOwner(),
                 proto.getExpiresAfterMillis());

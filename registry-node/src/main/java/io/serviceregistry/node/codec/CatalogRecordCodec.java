@@ -1,20 +1,20 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.byNumber;
-import static io.serviceregistry.node.codec.FieldChecks.corrupt;
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.require;
-import static io.serviceregistry.node.codec.FieldChecks.text;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.byNumber;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.corrupt;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import com.google.protobuf.Message;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.proto.log.v1.DeedRecord;
@@ -46,7 +46,7 @@ final class CatalogRecordCodec {
 
     static InstanceRecord toProto(Instance instance) {
         InstanceRecord.Builder proto = InstanceRecord.newBuilder()
-                .setSpec(ModelCodec.toProto(instance.spec()))
+                .setSpec(SharedTypesCodec.toProto(instance.spec()))
                 .setLeaseId(instance.leaseId())
                 .setRegisteredRevision(instance.registeredRevision())
                 .setModifiedRevision(instance.modifiedRevision())
@@ -65,7 +65,7 @@ final class CatalogRecordCodec {
         rejectUnknown(proto);
         require(proto.hasSpec(), proto, "spec");
         require(proto.getSpec().hasKey(), proto, "spec.key");
-        InstanceKey key = ModelCodec.key(proto.getSpec().getKey(), service);
+        InstanceKey key = SharedTypesCodec.key(proto.getSpec().getKey(), service);
         if (!key.service().equals(service)) {
             throw corrupt(proto, "service: " + key.service() + " (expected: " + service + ')');
         }
@@ -73,7 +73,7 @@ final class CatalogRecordCodec {
             throw corrupt(proto, "lapsed_at_millis: " + Instance.NOT_EXPIRED + " (expected: a time)");
         }
         return new Instance(
-                interner.intern(ModelCodec.spec(proto.getSpec(), key)),
+                interner.intern(SharedTypesCodec.spec(proto.getSpec(), key)),
                 proto.getLeaseId(),
                 proto.getRegisteredRevision(),
                 proto.getModifiedRevision(),
@@ -87,7 +87,7 @@ final class CatalogRecordCodec {
     static OverrideRecord toProto(StatusOverride override) {
         return OverrideRecord.newBuilder()
                 .setKey(OverrideScopeCodec.key(override.scope()))
-                .setStatus(ModelCodec.toProto(override.status()))
+                .setStatus(SharedTypesCodec.toProto(override.status()))
                 .setReason(text(override.reason(), "reason"))
                 .setOwner(text(override.owner(), "owner"))
                 .setExpiresAtMillis(override.expiresAtMillis())
@@ -98,8 +98,8 @@ final class CatalogRecordCodec {
         rejectUnknown(proto);
         require(proto.hasKey(), proto, "key");
         return new StatusOverride(
-                OverrideScope.of(ModelCodec.key(proto.getKey())),
-                ModelCodec.status(proto.getStatus(), "OverrideRecord"),
+                OverrideScope.of(SharedTypesCodec.key(proto.getKey())),
+                SharedTypesCodec.status(proto.getStatus(), "OverrideRecord"),
                 proto.getReason(),
                 proto.getOwner(),
                 proto.getExpiresAtMillis());
@@ -108,7 +108,7 @@ final class CatalogRecordCodec {
     static WideOverrideRecord toWideProto(StatusOverride override) {
         return WideOverrideRecord.newBuilder()
                 .setScope(OverrideScopeCodec.wide(override.scope()))
-                .setStatus(ModelCodec.toProto(override.status()))
+                .setStatus(SharedTypesCodec.toProto(override.status()))
                 .setReason(text(override.reason(), "reason"))
                 .setOwner(text(override.owner(), "owner"))
                 .setExpiresAtMillis(override.expiresAtMillis())
@@ -120,13 +120,13 @@ final class CatalogRecordCodec {
         require(proto.hasScope(), proto, "scope");
         return new StatusOverride(
                 OverrideScopeCodec.wide(proto.getScope()),
-                ModelCodec.status(proto.getStatus(), "WideOverrideRecord"),
+                SharedTypesCodec.status(proto.getStatus(), "WideOverrideRecord"),
                 proto.getReason(),
                 proto.getOwner(),
                 proto.getExpiresAtMillis());
     }
 
-    static LapseRecord toProto(RecentExpiry expiry) {
+    static LapseRecord toProto(RecentLeaseExpiry expiry) {
         return LapseRecord.newBuilder()
                 .setLeaseId(expiry.leaseId())
                 .setNamespace(text(expiry.service().namespace(), "namespace"))
@@ -137,14 +137,14 @@ final class CatalogRecordCodec {
                 .build();
     }
 
-    static RecentExpiry expiry(LapseRecord proto) {
+    static RecentLeaseExpiry expiry(LapseRecord proto) {
         rejectUnknown(proto);
         ServiceKey service = new ServiceKey(proto.getNamespace(), proto.getService());
-        return new RecentExpiry(
+        return new RecentLeaseExpiry(
                 proto.getLeaseId(), service, proto.getCountsUntilMillis(), proto.getRemoved(), proto.getZone());
     }
 
-    static HoldRecord toProto(PreservedService preserved) {
+    static HoldRecord toProto(SelfPreservationPeriod preserved) {
         return HoldRecord.newBuilder()
                 .setNamespace(text(preserved.service().namespace(), "namespace"))
                 .setService(text(preserved.service().service(), "service"))
@@ -153,18 +153,18 @@ final class CatalogRecordCodec {
                 .build();
     }
 
-    static PreservedService preserved(HoldRecord proto) {
+    static SelfPreservationPeriod preserved(HoldRecord proto) {
         rejectUnknown(proto);
-        return new PreservedService(
+        return new SelfPreservationPeriod(
                 new ServiceKey(proto.getNamespace(), proto.getService()), proto.getUntilMillis(), proto.getEnough());
     }
 
-    static DeedRecord toProto(HistoryRecord historyRecord) {
+    static DeedRecord toProto(ChangeHistoryRecord historyRecord) {
         return DeedRecord.newBuilder()
                 .setNumber(historyRecord.number())
                 .setRevision(historyRecord.revision())
                 .setWallMillis(historyRecord.wallMillis())
-                .setKey(ModelCodec.toProto(historyRecord.key()))
+                .setKey(SharedTypesCodec.toProto(historyRecord.key()))
                 .setReason(historyRecord.reason().number())
                 .setCaller(historyRecord.caller())
                 .setAddress(historyRecord.address())
@@ -172,11 +172,11 @@ final class CatalogRecordCodec {
                 .build();
     }
 
-    static HistoryRecord historyRecord(DeedRecord proto, ValueInterner shared) {
+    static ChangeHistoryRecord historyRecord(DeedRecord proto, ValueInterner shared) {
         rejectUnknown(proto);
         require(proto.hasKey(), proto, "key");
-        InstanceKey key = ModelCodec.key(proto.getKey());
-        return new HistoryRecord(
+        InstanceKey key = SharedTypesCodec.key(proto.getKey());
+        return new ChangeHistoryRecord(
                 proto.getNumber(),
                 proto.getRevision(),
                 proto.getWallMillis(),

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.byNumber;
-import static io.serviceregistry.node.codec.FieldChecks.corrupt;
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.text;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.byNumber;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.corrupt;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import com.google.protobuf.Message;
 import io.serviceregistry.node.core.catalog.CheckStatus;
@@ -56,7 +56,7 @@ final class CheckCodec {
                 .setEndpoint(text(probe.endpoint(), "probe.endpoint"))
                 .setPath(text(probe.path(), "probe.path"))
                 .setMethod(text(probe.method(), "probe.method"))
-                .addAllHeaders(ModelCodec.toProto(probe.headers()))
+                .addAllHeaders(SharedTypesCodec.toProto(probe.headers()))
                 .addAllStatuses(probe.statuses())
                 .setBodyContains(text(probe.bodyContains(), "probe.bodyContains"))
                 .setSkipVerify(probe.skipVerify())
@@ -81,7 +81,7 @@ final class CheckCodec {
                 proto.getEndpoint(),
                 proto.getPath(),
                 proto.getMethod(),
-                ModelCodec.metadata(proto.getHeadersList()),
+                SharedTypesCodec.metadata(proto.getHeadersList()),
                 proto.getStatusesList(),
                 proto.getBodyContains(),
                 proto.getSkipVerify(),

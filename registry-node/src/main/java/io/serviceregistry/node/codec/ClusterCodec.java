@@ -1,9 +1,9 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.require;
-import static io.serviceregistry.node.codec.FieldChecks.requireAtMost;
-import static io.serviceregistry.node.codec.FieldChecks.text;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.requireAtMost;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.cluster.CompareStates;
@@ -25,7 +25,7 @@ import java.util.List;
 final class ClusterCodec {
     private ClusterCodec() {}
 
-    static void register(CommandFormats formats) {
+    static void register(CommandCodecRegistry formats) {
         formats.encoder(
                 AdoptSettings.class,
                 (command, out) -> out.getAdoptSettingsBuilder().setSettings(toProto(command.settings())));

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.text;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import com.google.protobuf.CodedOutputStream;
 import io.serviceregistry.node.core.command.LoggedCommand;
@@ -16,7 +16,7 @@ import io.serviceregistry.proto.log.v1.Entry;
  * Decoding throws {@link CorruptLogException} for anything that this version does not support.
  */
 public final class CommandCodec {
-    private static final CommandFormats FORMATS = new CommandFormats();
+    private static final CommandCodecRegistry FORMATS = new CommandCodecRegistry();
 
     static {
         KernelCodec.register(FORMATS);

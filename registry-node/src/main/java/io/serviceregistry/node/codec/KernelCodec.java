@@ -1,17 +1,17 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.corrupt;
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.require;
-import static io.serviceregistry.node.codec.FieldChecks.text;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.corrupt;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import io.serviceregistry.node.core.command.Barrier;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.kernel.ClientSession;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.ClientRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
@@ -23,7 +23,7 @@ import io.serviceregistry.proto.log.v1.SnapshotHeader;
 final class KernelCodec {
     private KernelCodec() {}
 
-    static void register(CommandFormats formats) {
+    static void register(CommandCodecRegistry formats) {
         formats.encoder(
                 Barrier.class,
                 (command, out) -> out.setBarrier(io.serviceregistry.proto.log.v1.Barrier.getDefaultInstance()));
@@ -78,7 +78,7 @@ final class KernelCodec {
         return proto.hasFeatureLevel() ? proto.getFeatureLevel() : FeatureLevel.FIRST;
     }
 
-    static ClientRecord toProto(ClientSession client) {
+    static ClientRecord toProto(DeduplicationSession client) {
         return ClientRecord.newBuilder()
                 .setClientId(text(client.id(), "clientId"))
                 .setLowestUnanswered(client.lowestPending())
@@ -86,9 +86,9 @@ final class KernelCodec {
                 .build();
     }
 
-    static ClientSession client(ClientRecord proto) {
+    static DeduplicationSession client(ClientRecord proto) {
         rejectUnknown(proto);
-        return new ClientSession(proto.getClientId(), proto.getLowestUnanswered(), proto.getCheckAtMillis());
+        return new DeduplicationSession(proto.getClientId(), proto.getLowestUnanswered(), proto.getCheckAtMillis());
     }
 
     static RequestRecord toProto(CompletedRequest request) {

@@ -1,16 +1,16 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.corrupt;
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.require;
-import static io.serviceregistry.node.codec.FieldChecks.requireAtMost;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.corrupt;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.requireAtMost;
 
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.LeaseOwner;
-import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseCodec {
     private LeaseCodec() {}
 
-    static void register(CommandFormats formats) {
+    static void register(CommandCodecRegistry formats) {
         formats.encoder(RenewLeases.class, LeaseCodec::encodeRenew);
         formats.decoder(CommandCase.RENEW, LoggedCommand::getRenew, LeaseCodec::renew);
         formats.encoder(ExpireLeases.class, LeaseCodec::encodeExpire);
@@ -65,7 +65,7 @@ final class LeaseCodec {
 
     private static void encodeExpire(ExpireLeases command, LoggedCommand.Builder out) {
         var expire = out.getExpireBuilder().setProposerTerm(command.proposerTerm());
-        for (LeaseRef lease : command.leases()) {
+        for (LeaseExpiryCandidate lease : command.leases()) {
             expire.addLeasesBuilder().setLeaseId(lease.id()).setRenewals(lease.renewals());
         }
     }
@@ -73,10 +73,10 @@ final class LeaseCodec {
     private static ExpireLeases expire(io.serviceregistry.proto.log.v1.ExpireLeases proto) {
         int count = proto.getLeasesCount();
         requireAtMost(ExpireLeases.MAX_LEASES, count, proto, "leases");
-        List<LeaseRef> leases = new ArrayList<>(count);
+        List<LeaseExpiryCandidate> leases = new ArrayList<>(count);
         for (io.serviceregistry.proto.log.v1.LeaseRef lease : proto.getLeasesList()) {
             rejectUnknown(lease);
-            leases.add(new LeaseRef(lease.getLeaseId(), lease.getRenewals()));
+            leases.add(new LeaseExpiryCandidate(lease.getLeaseId(), lease.getRenewals()));
         }
         return new ExpireLeases(proto.getProposerTerm(), leases);
     }
@@ -97,8 +97,9 @@ final class LeaseCodec {
     static Lease lease(LeaseRecord proto, @Nullable InstanceKey known) {
         rejectUnknown(proto);
         require(proto.hasKey(), proto, "key");
-        InstanceKey key =
-                known == null ? ModelCodec.key(proto.getKey()) : ModelCodec.key(proto.getKey(), known.service());
+        InstanceKey key = known == null
+                ? SharedTypesCodec.key(proto.getKey())
+                : SharedTypesCodec.key(proto.getKey(), known.service());
         return new Lease(
                 proto.getLeaseId(),
                 known != null && known.equals(key) ? known : key,
@@ -117,11 +118,11 @@ final class LeaseCodec {
     static ReplacedLease replacedLease(ReplacedLeaseRecord proto) {
         rejectUnknown(proto);
         require(proto.hasKey(), proto, "key");
-        return new ReplacedLease(proto.getLeaseId(), ModelCodec.key(proto.getKey()));
+        return new ReplacedLease(proto.getLeaseId(), SharedTypesCodec.key(proto.getKey()));
     }
 
     /** Encodes the owner of a lease. The schema has a field only for instances; another type of owner needs a field of its own. */
     private static io.serviceregistry.proto.log.v1.InstanceKey toProto(LeaseOwner owner) {
-        return ModelCodec.toProto((InstanceKey) owner);
+        return SharedTypesCodec.toProto((InstanceKey) owner);
     }
 }

@@ -44,12 +44,12 @@ public final class LogEntryCodec {
             throw new CorruptLogException("entry of " + bytes.remaining() + " bytes: " + e.getMessage(), e);
         }
         if (proto.getFormat() != FORMAT) {
-            throw FieldChecks.corrupt(
+            throw DecodedFieldValidator.corrupt(
                     proto,
                     "format: " + Integer.toUnsignedString(proto.getFormat()) + " (expected: " + FORMAT
                             + "; a newer format requires a newer node version)");
         }
-        FieldChecks.rejectUnknown(proto);
+        DecodedFieldValidator.rejectUnknown(proto);
         List<LoggedCommand> commands = new ArrayList<>(proto.getCommandsCount());
         for (int i = 0; i < proto.getCommandsCount(); i++) {
             commands.add(command(proto, i));

@@ -1,9 +1,9 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.byNumber;
-import static io.serviceregistry.node.codec.FieldChecks.corrupt;
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.require;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.byNumber;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.corrupt;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.require;
 
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;

@@ -1,8 +1,8 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.corrupt;
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
-import static io.serviceregistry.node.codec.FieldChecks.text;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.corrupt;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.text;
 
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -19,7 +19,7 @@ final class OverrideScopeCodec {
 
     /** Encodes the scope of a single instance. */
     static io.serviceregistry.proto.log.v1.InstanceKey key(OverrideScope scope) {
-        return ModelCodec.toProto(scope.<InstanceKey>map(
+        return SharedTypesCodec.toProto(scope.<InstanceKey>map(
                 instance -> instance, service -> mustBe(scope, "an instance"), zone -> mustBe(scope, "an instance")));
     }
 

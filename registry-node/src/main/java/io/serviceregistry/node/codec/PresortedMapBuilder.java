@@ -36,7 +36,7 @@ final class PresortedMapBuilder<K extends Comparable<? super K>, V> extends Abst
      */
     void append(V value, Message proto) {
         K key = keyOf.apply(value);
-        FieldChecks.requireAscending(entries.isEmpty() ? null : lastKey(), key, proto, "key");
+        DecodedFieldValidator.requireAscending(entries.isEmpty() ? null : lastKey(), key, proto, "key");
         entries.add(Map.entry(key, value));
     }
 

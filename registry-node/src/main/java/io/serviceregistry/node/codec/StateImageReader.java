@@ -1,21 +1,21 @@
 package io.serviceregistry.node.codec;
 
-import static io.serviceregistry.node.codec.FieldChecks.corrupt;
-import static io.serviceregistry.node.codec.FieldChecks.rejectUnknown;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.corrupt;
+import static io.serviceregistry.node.codec.DecodedFieldValidator.rejectUnknown;
 
 import io.serviceregistry.node.core.access.Grant;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.kernel.ClientSession;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
@@ -46,16 +46,19 @@ final class StateImageReader {
     private final PresortedMapBuilder<Long, Lease> leases = new PresortedMapBuilder<>(Lease::id);
     private final PresortedMapBuilder<OverrideScope, StatusOverride> overrides =
             new PresortedMapBuilder<>(StatusOverride::scope);
-    private final PresortedMapBuilder<Long, RecentExpiry> expiries = new PresortedMapBuilder<>(RecentExpiry::leaseId);
-    private final PresortedMapBuilder<ServiceKey, PreservedService> preserved =
-            new PresortedMapBuilder<>(PreservedService::service);
-    private final PresortedMapBuilder<String, ClientSession> clients = new PresortedMapBuilder<>(ClientSession::id);
+    private final PresortedMapBuilder<Long, RecentLeaseExpiry> expiries =
+            new PresortedMapBuilder<>(RecentLeaseExpiry::leaseId);
+    private final PresortedMapBuilder<ServiceKey, SelfPreservationPeriod> preserved =
+            new PresortedMapBuilder<>(SelfPreservationPeriod::service);
+    private final PresortedMapBuilder<String, DeduplicationSession> clients =
+            new PresortedMapBuilder<>(DeduplicationSession::id);
     private final PresortedMapBuilder<CompletedRequest.Key, CompletedRequest> requests =
             new PresortedMapBuilder<>(CompletedRequest::key);
     private final PresortedMapBuilder<Long, ReplacedLease> replacedLeases =
             new PresortedMapBuilder<>(ReplacedLease::id);
     private final PresortedMapBuilder<String, Grant> grants = new PresortedMapBuilder<>(Grant::principal);
-    private final PresortedMapBuilder<Long, HistoryRecord> history = new PresortedMapBuilder<>(HistoryRecord::number);
+    private final PresortedMapBuilder<Long, ChangeHistoryRecord> history =
+            new PresortedMapBuilder<>(ChangeHistoryRecord::number);
     private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable PendingService pending;
@@ -136,7 +139,7 @@ final class StateImageReader {
             case LAPSE -> expiries.append(CatalogRecordCodec.expiry(proto.getLapse()), proto);
             case HOLD -> preserved.append(CatalogRecordCodec.preserved(proto.getHold()), proto);
             case CLIENT -> {
-                ClientSession client = KernelCodec.client(proto.getClient());
+                DeduplicationSession client = KernelCodec.client(proto.getClient());
                 clients.append(client, proto);
                 clientIds.put(client.id(), client.id());
             }

@@ -2,10 +2,10 @@ package io.serviceregistry.node.codec;
 
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.MetadataMap;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
@@ -138,10 +138,10 @@ final class ValueInterner {
     /**
      * Interns only the protocol name. The document is unique to an instance, and too large to stay cached after the instance is removed.
      */
-    private InstanceOrigin origin(InstanceOrigin origin) {
-        return origin.equals(InstanceOrigin.NONE)
-                ? InstanceOrigin.NONE
-                : new InstanceOrigin(text(origin.protocol()), origin.document());
+    private ProtocolSpecificData origin(ProtocolSpecificData origin) {
+        return origin.equals(ProtocolSpecificData.NONE)
+                ? ProtocolSpecificData.NONE
+                : new ProtocolSpecificData(text(origin.protocol()), origin.document());
     }
 
     private SortedMap<String, String> metadata(SortedMap<String, String> map) {

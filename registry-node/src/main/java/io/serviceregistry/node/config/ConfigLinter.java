@@ -1,9 +1,9 @@
 package io.serviceregistry.node.config;
 
 import io.serviceregistry.node.config.section.ConfigKeys;
-import io.serviceregistry.node.config.section.ConfigValues;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.section.EurekaConfig;
+import io.serviceregistry.node.config.section.TypedConfigReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -17,9 +17,9 @@ final class ConfigLinter {
 
     private ConfigLinter() {}
 
-    static List<String> warnings(ConfigSources sources) {
+    static List<String> warnings(MergedConfigValues sources) {
         List<String> warnings = new ArrayList<>();
-        ConfigValues values = sources.values();
+        TypedConfigReader values = sources.values();
         sources.tags()
                 .forEach((place, tag) ->
                         warnings.add(place + ": the YAML tag !" + tag + " has no effect; the text after it is used"));
@@ -41,7 +41,7 @@ final class ConfigLinter {
     }
 
     /** Warns about keys that have no effect because the {@code enabled} key of their section was omitted. */
-    private static void warnOfUnusedKeys(String enabled, ConfigValues values, List<String> warnings) {
+    private static void warnOfUnusedKeys(String enabled, TypedConfigReader values, List<String> warnings) {
         String section = enabled.substring(0, enabled.indexOf('.') + 1);
         List<String> unused = ConfigKeys.DEFAULTS.keySet().stream()
                 .filter(key -> key.startsWith(section))

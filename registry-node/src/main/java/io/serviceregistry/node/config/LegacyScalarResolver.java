@@ -5,7 +5,7 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.NodeIdentityFile;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.ConfigKeys;
-import io.serviceregistry.node.config.section.ConfigValues;
+import io.serviceregistry.node.config.section.TypedConfigReader;
 import io.serviceregistry.node.config.value.ConfigException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,11 +41,11 @@ final class LegacyScalarResolver {
     }
 
     /** Chooses the literal or the converted value of each scalar, and builds the configuration with the resulting warnings. */
-    NodeConfig resolve(BiFunction<ConfigSources, List<String>, NodeConfig> build) {
+    NodeConfig resolve(BiFunction<MergedConfigValues, List<String>, NodeConfig> build) {
         resolveIdentity();
         Map<String, ConfigException> literalErrors = new HashMap<>();
         while (true) {
-            ConfigSources sources = sources(converted);
+            MergedConfigValues sources = sources(converted);
             try {
                 return build.apply(sources, warnings());
             } catch (ConfigException e) {
@@ -88,7 +88,7 @@ final class LegacyScalarResolver {
         return OWN_IDENTITY.contains(path) || (path.startsWith(ConfigKeys.MEMBERS) && path.endsWith(".id"));
     }
 
-    private static boolean ownsDirectory(ConfigValues values) {
+    private static boolean ownsDirectory(TypedConfigReader values) {
         try {
             Properties owner = NodeIdentityFile.in(values.directory("node.data-dir"))
                     .read()
@@ -128,7 +128,7 @@ final class LegacyScalarResolver {
         return !isSwitch || !value.converted().matches("true|false");
     }
 
-    private ConfigSources sources(Set<String> convert) {
-        return new ConfigSources(yaml, environment, convert);
+    private MergedConfigValues sources(Set<String> convert) {
+        return new MergedConfigValues(yaml, environment, convert);
     }
 }

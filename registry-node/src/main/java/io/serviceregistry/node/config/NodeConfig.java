@@ -7,6 +7,7 @@ import io.serviceregistry.node.config.cluster.MembershipConfig;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.config.section.BackupConfig;
+import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.section.ConsistencyCheckConfig;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.section.DeduplicationConfig;
@@ -17,14 +18,13 @@ import io.serviceregistry.node.config.section.HealthCheckConfig;
 import io.serviceregistry.node.config.section.LeaseConfig;
 import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.config.section.LoggingConfig;
-import io.serviceregistry.node.config.section.ProtocolConfig;
 import io.serviceregistry.node.config.section.RaftConfig;
 import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.config.section.SelfPreservationConfig;
 import io.serviceregistry.node.config.section.ShutdownConfig;
 import io.serviceregistry.node.config.section.TlsConfig;
-import io.serviceregistry.node.config.section.UiConfig;
 import io.serviceregistry.node.config.section.WatchConfig;
+import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.TrustedProxies;
@@ -53,7 +53,7 @@ public record NodeConfig(
         TlsConfig tls,
         AuthConfig auth,
         TrustedProxies proxies,
-        UiConfig ui,
+        WebUiConfig ui,
         RateLimitConfig budget,
         AuditConfig audit,
         HealthCheckConfig checks,
@@ -70,7 +70,7 @@ public record NodeConfig(
             throw new ConfigException("node.id", node.id(), "one of the cluster.members " + ids);
         }
         boolean hasHttp = cluster.find(node.id()).flatMap(ClusterMember::http).isPresent();
-        for (ProtocolConfig protocol : List.of(eureka.protocol(), consul.protocol())) {
+        for (CompatApiConfig protocol : List.of(eureka.protocol(), consul.protocol())) {
             if (protocol.enabled() && !protocol.hasOwnPort() && !hasHttp) {
                 throw new ConfigException(protocol.portKey(), 0, "a port, since this node has no address for http");
             }

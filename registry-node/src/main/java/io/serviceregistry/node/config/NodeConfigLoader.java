@@ -8,7 +8,6 @@ import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
 import io.serviceregistry.node.config.section.BackupConfig;
 import io.serviceregistry.node.config.section.ConfigKeys;
-import io.serviceregistry.node.config.section.ConfigValues;
 import io.serviceregistry.node.config.section.ConsistencyCheckConfig;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.section.DeduplicationConfig;
@@ -24,8 +23,9 @@ import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.config.section.SelfPreservationConfig;
 import io.serviceregistry.node.config.section.ShutdownConfig;
 import io.serviceregistry.node.config.section.TlsConfig;
-import io.serviceregistry.node.config.section.UiConfig;
+import io.serviceregistry.node.config.section.TypedConfigReader;
 import io.serviceregistry.node.config.section.WatchConfig;
+import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.NodeTlsMode;
@@ -71,8 +71,8 @@ public final class NodeConfigLoader {
         return new LegacyScalarResolver(yaml, environment).resolve(NodeConfigLoader::build);
     }
 
-    private static NodeConfig build(ConfigSources sources, List<String> scalarWarnings) {
-        ConfigValues values = sources.values();
+    private static NodeConfig build(MergedConfigValues sources, List<String> scalarWarnings) {
+        TypedConfigReader values = sources.values();
         String clusterId = values.text("cluster.id");
         List<ClusterMember> members = sources.members();
         Path dataDir = values.directory("node.data-dir");
@@ -126,7 +126,7 @@ public final class NodeConfigLoader {
                         values.duration("tls.connection-age")),
                 AuthConfig.read(values),
                 TrustedProxies.parse(values.list(TrustedProxies.KEY)),
-                new UiConfig(values.list(UiConfig.ORIGINS)),
+                new WebUiConfig(values.list(WebUiConfig.ORIGINS)),
                 new RateLimitConfig(
                         values.number("budget.reads"),
                         values.number("budget.writes"),

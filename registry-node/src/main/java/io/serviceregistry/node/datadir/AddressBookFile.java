@@ -2,10 +2,10 @@ package io.serviceregistry.node.datadir;
 
 import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;
-import io.serviceregistry.node.membership.address.AddressEntry;
-import io.serviceregistry.node.membership.address.AddressStore;
+import io.serviceregistry.node.membership.address.AddressBookEntry;
+import io.serviceregistry.node.membership.address.AddressBookStore;
 import io.serviceregistry.node.storage.file.RedundantFile;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Stores the addresses of the cluster's nodes in {@code addresses.properties} in the data directory. */
-public final class AddressBookFile implements AddressStore {
+public final class AddressBookFile implements AddressBookStore {
     private static final Logger LOG = LoggerFactory.getLogger(AddressBookFile.class);
     private static final String NAME = "addresses.properties";
     private static final String GENERATION = ".generation";
 
     private final RedundantFile file;
-    private final List<AddressEntry> loaded;
+    private final List<AddressBookEntry> loaded;
     private final Executor writer;
 
     /**
@@ -30,21 +30,21 @@ public final class AddressBookFile implements AddressStore {
      *
      * @param writer a serial executor that may block on disk I/O
      */
-    AddressBookFile(Path directory, Executor writer, RepairRecorder repairs) throws IOException {
+    AddressBookFile(Path directory, Executor writer, StorageRepairRecorder repairs) throws IOException {
         this.file = new RedundantFile(directory.resolve(NAME), "Where the nodes said that they are. Do not edit.");
         this.writer = writer;
         this.loaded = parse(file.recover(repairs).orElseGet(Properties::new));
     }
 
     @Override
-    public Collection<AddressEntry> load() {
+    public Collection<AddressBookEntry> load() {
         return loaded;
     }
 
     @Override
-    public void save(Collection<AddressEntry> entries) {
+    public void save(Collection<AddressBookEntry> entries) {
         Properties properties = new Properties();
-        for (AddressEntry entry : entries) {
+        for (AddressBookEntry entry : entries) {
             String id = entry.nodeId();
             properties.setProperty(id + GENERATION, Long.toString(entry.generation()));
             for (PortType port : PortType.values()) {
@@ -65,7 +65,7 @@ public final class AddressBookFile implements AddressStore {
         }
     }
 
-    private static List<AddressEntry> parse(Properties properties) throws IOException {
+    private static List<AddressBookEntry> parse(Properties properties) throws IOException {
         try {
             return properties.stringPropertyNames().stream()
                     .filter(key -> key.endsWith(GENERATION))
@@ -76,8 +76,8 @@ public final class AddressBookFile implements AddressStore {
         }
     }
 
-    private static AddressEntry entry(String id, Properties properties) {
-        return new AddressEntry(
+    private static AddressBookEntry entry(String id, Properties properties) {
+        return new AddressBookEntry(
                 id,
                 Long.parseLong(properties.getProperty(id + GENERATION)),
                 NodeAddresses.parse(port -> properties.getProperty(id + '.' + port.key())));

@@ -6,7 +6,7 @@ import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
 import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.RedundantFile;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -48,9 +48,9 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path root;
     private final FileChannel lockChannel;
-    private final RepairRecorder repairs;
+    private final StorageRepairRecorder repairs;
 
-    private DataDirectory(Path root, FileChannel lockChannel, RepairRecorder repairs) {
+    private DataDirectory(Path root, FileChannel lockChannel, StorageRepairRecorder repairs) {
         this.repairs = repairs;
         this.root = root;
         this.lockChannel = lockChannel;
@@ -80,7 +80,7 @@ public final class DataDirectory implements AutoCloseable {
                 throw rejected(root, "is in use by another process");
             }
             prepare.accept(root.toAbsolutePath());
-            RepairRecorder repairs = new RepairRecorder(root.toAbsolutePath());
+            StorageRepairRecorder repairs = new StorageRepairRecorder(root.toAbsolutePath());
             claim(root.toAbsolutePath(), clusterId, nodeId, repairs);
             content(root).stream().filter(DataDirectory::isData).forEach(OwnerOnlyFiles::restrictTree);
             return new DataDirectory(root.toAbsolutePath(), channel, repairs); // Ratis needs an absolute path
@@ -202,7 +202,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void claim(Path root, String clusterId, String nodeId, RepairRecorder repairs)
+    private static void claim(Path root, String clusterId, String nodeId, StorageRepairRecorder repairs)
             throws IOException, StartException {
         RedundantFile file = NodeIdentityFile.in(root);
         Properties found;
@@ -279,7 +279,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Returns the record of repairs to the files outside {@link #raft}. */
-    public RepairRecorder repairs() {
+    public StorageRepairRecorder repairs() {
         return repairs;
     }
 

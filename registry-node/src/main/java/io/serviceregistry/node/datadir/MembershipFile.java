@@ -2,9 +2,9 @@ package io.serviceregistry.node.datadir;
 
 import io.serviceregistry.node.membership.MembershipRecord;
 import io.serviceregistry.node.membership.MembershipStore;
-import io.serviceregistry.node.membership.NodePhase;
+import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.storage.file.RedundantFile;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -31,7 +31,8 @@ public final class MembershipFile implements MembershipStore {
     }
 
     /** Reads the membership file, or creates it for a new node or for one whose log was written by an earlier release. */
-    public static MembershipFile open(Path directory, boolean hasLog, RepairRecorder repairs) throws IOException {
+    public static MembershipFile open(Path directory, boolean hasLog, StorageRepairRecorder repairs)
+            throws IOException {
         RedundantFile file = in(directory);
         Optional<Properties> found = file.recover(repairs);
         if (found.isPresent()) {
@@ -91,7 +92,7 @@ public final class MembershipFile implements MembershipStore {
         try {
             return new MembershipRecord(
                     found.getProperty("incarnation", ""),
-                    NodePhase.valueOf(phase.toUpperCase(Locale.ROOT)),
+                    NodeMembershipPhase.valueOf(phase.toUpperCase(Locale.ROOT)),
                     founders,
                     found.getProperty(RESTORED, MembershipRecord.NOT_RESTORED),
                     found.containsKey(REPLACING));

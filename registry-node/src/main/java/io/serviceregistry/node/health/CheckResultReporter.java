@@ -29,11 +29,12 @@ final class CheckResultReporter implements CheckStatusReconciler.ClusterAccess {
 
     private final ViewPublisher views;
     private final CommandSubmitter writes;
-    private final PeerCheckers peerCheckers;
+    private final HealthCheckerTracker peerCheckers;
     private final Executor thread;
     private final Set<CheckStatusReconciler> toRetry = new LinkedHashSet<>();
 
-    CheckResultReporter(ViewPublisher views, CommandSubmitter writes, PeerCheckers peerCheckers, Executor thread) {
+    CheckResultReporter(
+            ViewPublisher views, CommandSubmitter writes, HealthCheckerTracker peerCheckers, Executor thread) {
         this.views = views;
         this.writes = writes;
         this.peerCheckers = peerCheckers;

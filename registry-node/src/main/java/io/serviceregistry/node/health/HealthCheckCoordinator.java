@@ -42,12 +42,12 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
 
     private final LocalNodeConfig self;
     private final Replica replica;
-    private final HealthCheckPeers peers;
+    private final HealthCheckPeerClient peers;
     private final Clock clock;
     private final Executor executor;
     private final HealthCheckCounters counts = new HealthCheckCounters();
     private final HealthCheckIndex index = new HealthCheckIndex(counts);
-    private final PeerCheckers peerCheckers;
+    private final HealthCheckerTracker peerCheckers;
     private final CheckResultReporter reports;
     private final LazyCheckEngine probes;
     private final Map<HealthCheckDefinition, ActiveCheck> active = new HashMap<>();
@@ -68,7 +68,7 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
             NodeConfig config,
             ClusterTopology cluster,
             Replica replica,
-            HealthCheckPeers peers,
+            HealthCheckPeerClient peers,
             UnaryOperator<AddressFilter> ruleDecorator,
             Clock clock,
             Executor executor) {
@@ -78,7 +78,7 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
         this.clock = clock;
         this.executor = executor;
         ProbeAddressFilter rules = new ProbeAddressFilter(config, cluster);
-        this.peerCheckers = new PeerCheckers(self.id(), cluster, peers, rules, counts, this::dispatch);
+        this.peerCheckers = new HealthCheckerTracker(self.id(), cluster, peers, rules, counts, this::dispatch);
         this.reports = new CheckResultReporter(replica.state().views(), replica.writes(), peerCheckers, executor);
         this.probes = new LazyCheckEngine(config, ruleDecorator.apply(rules), counts.probes());
     }
@@ -114,7 +114,7 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
     }
 
     /** Reports to another node whether this node can run health checks. */
-    public CompletableFuture<CheckerStatus> checkerStatus() {
+    public CompletableFuture<HealthCheckerNodeStatus> checkerStatus() {
         return CompletableFuture.supplyAsync(this::ownStatus, executor);
     }
 
@@ -189,12 +189,12 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
         return new ActiveCheck(probing, reporting);
     }
 
-    private CheckerStatus ownStatus() {
+    private HealthCheckerNodeStatus ownStatus() {
         if (addresses.isEmpty()) {
             addresses = ProbeAddressFilter.localAddresses();
         }
         boolean fresh = replica.barrier().ageMillis().orElse(Long.MAX_VALUE) <= MAX_AGE.toMillis();
-        return new CheckerStatus(
+        return new HealthCheckerNodeStatus(
                 fresh && replica.state().verifier().divergence().isEmpty(), self.zone(), addresses);
     }
 

@@ -3,9 +3,9 @@ package io.serviceregistry.node.health;
 import io.serviceregistry.checks.AddressFilter;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.section.HealthCheckConfig;
 import io.serviceregistry.node.config.section.HealthCheckConfig.RestrictedTarget;
-import io.serviceregistry.node.config.section.ProtocolConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,8 +53,8 @@ final class ProbeAddressFilter implements AddressFilter {
                         config.eureka().protocol(),
                         config.consul().protocol(),
                         config.dns().protocol())
-                .filter(ProtocolConfig::enabled)
-                .map(ProtocolConfig::port)
+                .filter(CompatApiConfig::enabled)
+                .map(CompatApiConfig::port)
                 .toList();
     }
 

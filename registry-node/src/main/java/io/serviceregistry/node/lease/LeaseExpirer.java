@@ -3,13 +3,13 @@ package io.serviceregistry.node.lease;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.LeaseOwnerChange;
-import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.replication.write.LeaderTask;
@@ -39,7 +39,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
     static final long PRESERVED_POLL_MILLIS = 10_000;
 
     /** Time after self-preservation reaches its limit by which its end has been detected, proposed and usually applied. */
-    static final long PRESERVATION_SLACK_MILLIS = TimedStateExpirer.POLL_MILLIS + 500;
+    static final long PRESERVATION_SLACK_MILLIS = OverrideAndGrantExpirer.POLL_MILLIS + 500;
 
     /** Delay before a lease is checked again, in case its proposed expiry was not applied. */
     static final long RETRY_MILLIS = 1_000;
@@ -109,7 +109,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
     @Override
     public List<Command> dueCommands(CatalogView view, long timeMillis) {
         addGranted(view);
-        List<LeaseRef> due = new ArrayList<>();
+        List<LeaseExpiryCandidate> due = new ArrayList<>();
         index.poll(timeMillis, MAX_PER_ENTRY, leaseId -> check(leaseId, view, timeMillis, due));
         more = index.isDue(timeMillis);
         return due.isEmpty() ? List.of() : List.of(new ExpireLeases(term, due));
@@ -137,14 +137,14 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
         return index.size();
     }
 
-    private void check(long leaseId, CatalogView view, long timeMillis, List<LeaseRef> due) {
+    private void check(long leaseId, CatalogView view, long timeMillis, List<LeaseExpiryCandidate> due) {
         Lease lease = view.findLease(leaseId).orElse(null);
         if (lease == null) {
             return; // the lease has been removed since it was scheduled
         }
         long nextMillis = nextCheckMillis(lease, view);
         if (nextMillis <= timeMillis) {
-            due.add(new LeaseRef(leaseId, lease.renewals()));
+            due.add(new LeaseExpiryCandidate(leaseId, lease.renewals()));
             nextMillis = timeMillis + RETRY_MILLIS;
         }
         index.add(leaseId, nextMillis);
@@ -166,7 +166,8 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
         if (instance.spec().removeAfterMillis() == InstanceSpec.NEVER_REMOVE) {
             return nextTtlMillis;
         }
-        PreservedService hold = view.image().preserved().get(instance.key().service());
+        SelfPreservationPeriod hold =
+                view.image().preserved().get(instance.key().service());
         if (hold != null) {
             return Math.min(
                     nextTtlMillis, nextPreservedCheckMillis(hold, view.image().timeMillis()));
@@ -176,7 +177,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
     }
 
     /** Returns the time of the next check during self-preservation: its scheduled end, or sooner, because an early end is not reported. */
-    private static long nextPreservedCheckMillis(PreservedService hold, long timeMillis) {
+    private static long nextPreservedCheckMillis(SelfPreservationPeriod hold, long timeMillis) {
         long overMillis = hold.untilMillis() + PRESERVATION_SLACK_MILLIS;
         return Math.min(timeMillis + PRESERVED_POLL_MILLIS, Math.max(timeMillis + RETRY_MILLIS, overMillis));
     }

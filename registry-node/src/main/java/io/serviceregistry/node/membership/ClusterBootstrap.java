@@ -50,7 +50,7 @@ public final class ClusterBootstrap {
      */
     public static Decision decide(MembershipInfo self, Collection<MembershipInfo> responses) {
         List<MembershipInfo> bootstrapNodes = responses.stream()
-                .filter(other -> other.record().phase() != NodePhase.NEW)
+                .filter(other -> other.record().phase() != NodeMembershipPhase.NEW)
                 .toList();
         for (MembershipInfo member : bootstrapNodes) {
             String known = member.record().bootstrapNodes().get(self.nodeId());

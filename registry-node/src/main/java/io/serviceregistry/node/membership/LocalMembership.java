@@ -26,13 +26,13 @@ public final class LocalMembership {
         return MembershipInfo.of(nodeId, configured, store.current());
     }
 
-    public NodePhase phase() {
+    public NodeMembershipPhase phase() {
         return store.current().phase();
     }
 
     /** Records that this node bootstraps the cluster with the given nodes. Does nothing unless the node is new. Blocks on disk I/O. */
     public synchronized void bootstrap(SortedMap<String, String> bootstrapNodes) throws IOException {
-        if (phase() == NodePhase.NEW) {
+        if (phase() == NodeMembershipPhase.NEW) {
             store.write(store.current().asBootstrapNode(bootstrapNodes));
             notifyAll();
         }
@@ -80,14 +80,14 @@ public final class LocalMembership {
 
     /** Records that this node's data directory replaces a lost one, if the node is still new. Blocks on disk I/O. */
     synchronized void startReplacement() throws IOException {
-        if (phase() == NodePhase.NEW && !isReplacing()) {
+        if (phase() == NodeMembershipPhase.NEW && !isReplacing()) {
             store.write(store.current().withReplacing(true));
         }
     }
 
     /** Records that the replacement of this node's lost disk is complete, and that it is a voter again. Blocks on disk I/O. */
     public synchronized void finishReplacement() throws IOException {
-        if (phase() != NodePhase.NEW && isReplacing()) {
+        if (phase() != NodeMembershipPhase.NEW && isReplacing()) {
             store.write(store.current().withReplacing(false));
         }
     }
@@ -99,7 +99,7 @@ public final class LocalMembership {
 
     /** Waits until this node has bootstrapped or joined a cluster, or until the timeout elapses. */
     public synchronized void awaitMembership(long millis) throws InterruptedException {
-        if (phase() == NodePhase.NEW) {
+        if (phase() == NodeMembershipPhase.NEW) {
             wait(millis);
         }
     }

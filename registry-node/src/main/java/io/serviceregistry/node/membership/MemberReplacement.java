@@ -70,8 +70,8 @@ record MemberReplacement(MembershipChanger changes, String nodeId) {
                 stage -> CompletableFuture.completedFuture(new Inspection(member, record.incarnation(), stage, voters));
         boolean isVoter = voters.stream().anyMatch(voter -> voter.id().equals(nodeId));
         if (isVoter
-                && (record.phase() == NodePhase.FOUNDER
-                        || record.phase() == NodePhase.JOINED
+                && (record.phase() == NodeMembershipPhase.FOUNDER
+                        || record.phase() == NodeMembershipPhase.JOINED
                         || isBootstrapNode(record))) {
             return at.apply(Progress.INTACT);
         }
@@ -86,7 +86,7 @@ record MemberReplacement(MembershipChanger changes, String nodeId) {
 
     /** Returns true for a bootstrap node that has not finished its first start. Its directory is empty too, but it has lost nothing. */
     private boolean isBootstrapNode(MembershipRecord record) {
-        return record.phase() == NodePhase.NEW
+        return record.phase() == NodeMembershipPhase.NEW
                 && record.incarnation()
                         .equals(changes.membership()
                                 .info()

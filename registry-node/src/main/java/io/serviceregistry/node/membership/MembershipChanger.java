@@ -1,6 +1,6 @@
 package io.serviceregistry.node.membership;
 
-import io.serviceregistry.node.api.cluster.ClusterControl;
+import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
 import io.serviceregistry.node.api.error.NoSuchMemberException;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
@@ -39,7 +39,7 @@ public record MembershipChanger(
         MembershipClient.Factory clients,
         AddressBook book,
         ViewPublisher views)
-        implements ClusterControl {
+        implements ClusterMembershipControl {
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
@@ -143,7 +143,7 @@ public record MembershipChanger(
                     nodeId + " understands feature levels up to " + candidate.supportedLevel()
                             + ", and the cluster is at level " + level + ": it needs a newer version");
         }
-        if (record.phase() == NodePhase.FOUNDER || record.phase() == NodePhase.REMOVED) {
+        if (record.phase() == NodeMembershipPhase.FOUNDER || record.phase() == NodeMembershipPhase.REMOVED) {
             throw new MembershipRejectedException(nodeId + " is not a new node: it needs an empty data directory");
         }
         if (record.isRestored()) {

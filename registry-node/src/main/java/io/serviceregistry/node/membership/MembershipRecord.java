@@ -16,7 +16,7 @@ import java.util.TreeMap;
  */
 public record MembershipRecord(
         String incarnation,
-        NodePhase phase,
+        NodeMembershipPhase phase,
         SortedMap<String, String> bootstrapNodes,
         String restored,
         boolean replacing) {
@@ -28,18 +28,18 @@ public record MembershipRecord(
 
     /** Creates the record of a data directory that is not replacing a lost one. */
     public MembershipRecord(
-            String incarnation, NodePhase phase, SortedMap<String, String> bootstrapNodes, String restored) {
+            String incarnation, NodeMembershipPhase phase, SortedMap<String, String> bootstrapNodes, String restored) {
         this(incarnation, phase, bootstrapNodes, restored, false);
     }
 
     /** Creates the record of a data directory that was not restored from a backup. */
-    public MembershipRecord(String incarnation, NodePhase phase, SortedMap<String, String> bootstrapNodes) {
+    public MembershipRecord(String incarnation, NodeMembershipPhase phase, SortedMap<String, String> bootstrapNodes) {
         this(incarnation, phase, bootstrapNodes, NOT_RESTORED);
     }
 
     /** Returns the record of a data directory that has just been restored from a backup. */
     public static MembershipRecord restored(String incarnation, String fingerprint) {
-        return new MembershipRecord(incarnation, NodePhase.NEW, new TreeMap<>(), fingerprint);
+        return new MembershipRecord(incarnation, NodeMembershipPhase.NEW, new TreeMap<>(), fingerprint);
     }
 
     /** Returns true if the data directory was restored from a backup. */
@@ -49,17 +49,18 @@ public record MembershipRecord(
 
     /** Returns the record of a newly created data directory. */
     public static MembershipRecord fresh(String incarnation) {
-        return new MembershipRecord(incarnation, NodePhase.NEW, new TreeMap<>());
+        return new MembershipRecord(incarnation, NodeMembershipPhase.NEW, new TreeMap<>());
     }
 
     /** Returns a copy for a node that bootstraps the cluster. */
     public MembershipRecord asBootstrapNode(Map<String, String> bootstrapNodes) {
-        return new MembershipRecord(incarnation, NodePhase.FOUNDER, new TreeMap<>(bootstrapNodes), restored);
+        return new MembershipRecord(incarnation, NodeMembershipPhase.FOUNDER, new TreeMap<>(bootstrapNodes), restored);
     }
 
     /** Returns a copy for a node that was invited to an existing cluster. */
     public MembershipRecord asJoined(Map<String, String> bootstrapNodes) {
-        return new MembershipRecord(incarnation, NodePhase.JOINED, new TreeMap<>(bootstrapNodes), restored, replacing);
+        return new MembershipRecord(
+                incarnation, NodeMembershipPhase.JOINED, new TreeMap<>(bootstrapNodes), restored, replacing);
     }
 
     public MembershipRecord withReplacing(boolean replacing) {
@@ -68,6 +69,6 @@ public record MembershipRecord(
 
     /** Returns a copy for a node that was removed from the cluster. */
     public MembershipRecord asRemoved() {
-        return new MembershipRecord(incarnation, NodePhase.REMOVED, bootstrapNodes, restored);
+        return new MembershipRecord(incarnation, NodeMembershipPhase.REMOVED, bootstrapNodes, restored);
     }
 }

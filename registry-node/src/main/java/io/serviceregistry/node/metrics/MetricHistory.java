@@ -44,7 +44,7 @@ public final class MetricHistory {
             long registrations,
             long leaseExpiries,
             long removals,
-            LatencyCounts latencies) {}
+            CumulativeLatencyHistogram latencies) {}
 
     private final NodeMetrics metrics;
     private final BooleanSupplier ready;
@@ -95,15 +95,15 @@ public final class MetricHistory {
                 changes("registered") + changes("replaced"),
                 changes("lapsed"),
                 changes("expired"),
-                metrics.latencies(Metric.REQUEST_TIME));
+                metrics.latencies(MetricDefinition.REQUEST_TIME));
     }
 
     private long changes(String reason) {
-        return metrics.count(Metric.CHANGES, "reason", reason);
+        return metrics.count(MetricDefinition.CHANGES, "reason", reason);
     }
 
     private static Point between(Sample start, Sample end, long now) {
-        LatencyCounts latencies = end.latencies().minus(start.latencies());
+        CumulativeLatencyHistogram latencies = end.latencies().minus(start.latencies());
         return new Point(
                 Duration.ofNanos(now - end.nanos()).toMillis(),
                 Duration.ofNanos(end.nanos() - start.nanos()).toMillis(),

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.serviceregistry.node.metrics.Metric.Kind;
+import io.serviceregistry.node.metrics.MetricDefinition.Kind;
 import io.serviceregistry.node.metrics.ScrapeResponse.Format;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,7 +38,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final List<Runnable> beforeScrapes = new CopyOnWriteArrayList<>();
 
     /** Registers a gauge. {@code value} returns NaN if there is no value. {@code tags} are alternating names and values. */
-    public void gauge(Metric metric, DoubleSupplier value, String... tags) {
+    public void gauge(MetricDefinition metric, DoubleSupplier value, String... tags) {
         require(metric, metric.kind() == Kind.GAUGE || metric.kind() == Kind.SECONDS);
         Gauge.builder(metric.meter(), value::getAsDouble)
                 .description(metric.description())
@@ -49,7 +49,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** Registers a counter whose value {@code count} supplies. */
-    public void counter(Metric metric, LongSupplier count, String... tags) {
+    public void counter(MetricDefinition metric, LongSupplier count, String... tags) {
         require(metric, metric.kind() == Kind.COUNTER);
         counterSources.add(count);
         FunctionCounter.builder(metric.meter(), count, LongSupplier::getAsLong)
@@ -59,7 +59,7 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** Returns the timer with the given tags, and registers it if it is new. */
-    Timer timer(Metric metric, String... tags) {
+    Timer timer(MetricDefinition metric, String... tags) {
         require(metric, metric.kind() == Kind.TIMER);
         return Timer.builder(metric.meter())
                 .description(metric.description())
@@ -69,14 +69,14 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /** Returns the value of the counter with the given tags, or 0 if it is not registered. */
-    long count(Metric metric, String... tags) {
+    long count(MetricDefinition metric, String... tags) {
         FunctionCounter counter = registry.find(metric.meter()).tags(tags).functionCounter();
         return counter == null ? 0 : (long) counter.count();
     }
 
     /** Returns the sum of the histograms of a timer metric over all its tags. */
-    LatencyCounts latencies(Metric metric) {
-        return LatencyCounts.of(registry.find(metric.meter()).timers());
+    CumulativeLatencyHistogram latencies(MetricDefinition metric) {
+        return CumulativeLatencyHistogram.of(registry.find(metric.meter()).timers());
     }
 
     /** Adds an action that the scraping thread runs before each scrape, for example to read a value that several gauges share. */
@@ -104,7 +104,7 @@ public final class NodeMetrics implements AutoCloseable {
         registry.close();
     }
 
-    private static void require(Metric metric, boolean kindFits) {
+    private static void require(MetricDefinition metric, boolean kindFits) {
         if (!kindFits) {
             throw new IllegalArgumentException(metric + " is a " + metric.kind());
         }

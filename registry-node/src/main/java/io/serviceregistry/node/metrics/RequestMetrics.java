@@ -53,7 +53,7 @@ public final class RequestMetrics implements CallMetricsRecorder {
         private LongAdder newCounter(String outcome) {
             LongAdder count = new LongAdder();
             metrics.counter(
-                    Metric.REQUESTS,
+                    MetricDefinition.REQUESTS,
                     count::sum,
                     "door",
                     name.protocol(),
@@ -68,7 +68,8 @@ public final class RequestMetrics implements CallMetricsRecorder {
         private Timer timer() {
             Timer known = timer;
             if (known == null) {
-                known = metrics.timer(Metric.REQUEST_TIME, "door", name.protocol(), "operation", name.operation());
+                known = metrics.timer(
+                        MetricDefinition.REQUEST_TIME, "door", name.protocol(), "operation", name.operation());
                 timer = known;
             }
             return known;

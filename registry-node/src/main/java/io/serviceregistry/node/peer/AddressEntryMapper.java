@@ -5,7 +5,7 @@ import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.ConfigException;
-import io.serviceregistry.node.membership.address.AddressEntry;
+import io.serviceregistry.node.membership.address.AddressBookEntry;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -14,11 +14,11 @@ import java.util.Optional;
 final class AddressEntryMapper {
     private AddressEntryMapper() {}
 
-    static List<io.serviceregistry.proto.peer.v1.AddressEntry> toSchema(Collection<AddressEntry> entries) {
+    static List<io.serviceregistry.proto.peer.v1.AddressEntry> toSchema(Collection<AddressBookEntry> entries) {
         return entries.stream().map(AddressEntryMapper::toSchema).toList();
     }
 
-    private static io.serviceregistry.proto.peer.v1.AddressEntry toSchema(AddressEntry entry) {
+    private static io.serviceregistry.proto.peer.v1.AddressEntry toSchema(AddressBookEntry entry) {
         var built = io.serviceregistry.proto.peer.v1.AddressEntry.newBuilder()
                 .setNodeId(entry.nodeId())
                 .setGeneration(entry.generation());
@@ -27,18 +27,18 @@ final class AddressEntryMapper {
     }
 
     /** Converts received address entries, and skips invalid ones. */
-    static List<AddressEntry> fromSchema(List<io.serviceregistry.proto.peer.v1.AddressEntry> entries) {
+    static List<AddressBookEntry> fromSchema(List<io.serviceregistry.proto.peer.v1.AddressEntry> entries) {
         return entries.stream()
                 .map(AddressEntryMapper::fromSchema)
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private static Optional<AddressEntry> fromSchema(io.serviceregistry.proto.peer.v1.AddressEntry entry) {
+    private static Optional<AddressBookEntry> fromSchema(io.serviceregistry.proto.peer.v1.AddressEntry entry) {
         try {
             NodeAddresses addresses = NodeAddresses.parse(port -> (String) entry.getField(field(port)));
             return ClusterConfig.isValidId(entry.getNodeId()) && entry.getGeneration() > 0 && addresses.isComplete()
-                    ? Optional.of(new AddressEntry(entry.getNodeId(), entry.getGeneration(), addresses))
+                    ? Optional.of(new AddressBookEntry(entry.getNodeId(), entry.getGeneration(), addresses))
                     : Optional.empty();
         } catch (ConfigException e) {
             return Optional.empty();

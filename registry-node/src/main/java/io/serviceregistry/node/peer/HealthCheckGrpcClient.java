@@ -3,8 +3,8 @@ package io.serviceregistry.node.peer;
 import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.health.CheckerStatus;
-import io.serviceregistry.node.health.HealthCheckPeers;
+import io.serviceregistry.node.health.HealthCheckPeerClient;
+import io.serviceregistry.node.health.HealthCheckerNodeStatus;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.proto.peer.v1.CheckerServiceGrpc;
@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * Sends health check requests to other nodes over gRPC. Uses dedicated connections, so that hundreds of hanging probes cannot use up the
  * streams that writes need.
  */
-public final class HealthCheckGrpcClient implements HealthCheckPeers {
+public final class HealthCheckGrpcClient implements HealthCheckPeerClient {
     private final PeerGrpcClient links;
 
     /** Creates a client that connects lazily, on the first call. */
@@ -27,12 +27,12 @@ public final class HealthCheckGrpcClient implements HealthCheckPeers {
     }
 
     @Override
-    public CompletableFuture<CheckerStatus> checkerStatus(String nodeId, Duration timeout) {
+    public CompletableFuture<HealthCheckerNodeStatus> checkerStatus(String nodeId, Duration timeout) {
         PulseRequest request =
                 PulseRequest.newBuilder().setOrigin(links.origin()).build();
         return links.call(nodeId, CheckerServiceGrpc.getPulseMethod(), request, timeout)
-                .thenApply(pulse ->
-                        new CheckerStatus(pulse.getServing(), pulse.getZone(), Set.copyOf(pulse.getAddressesList())));
+                .thenApply(pulse -> new HealthCheckerNodeStatus(
+                        pulse.getServing(), pulse.getZone(), Set.copyOf(pulse.getAddressesList())));
     }
 
     @Override

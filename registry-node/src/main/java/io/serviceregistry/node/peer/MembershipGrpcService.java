@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.serviceregistry.node.membership.InviteRejectedException;
 import io.serviceregistry.node.membership.LocalMembership;
-import io.serviceregistry.node.membership.address.AddressEntry;
+import io.serviceregistry.node.membership.address.AddressBookEntry;
 import io.serviceregistry.proto.peer.v1.ExchangeAddressesRequest;
 import io.serviceregistry.proto.peer.v1.ExchangeAddressesResponse;
 import io.serviceregistry.proto.peer.v1.IntroduceRequest;
@@ -26,7 +26,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
     private final String clusterId;
     private final LocalMembership membership;
     private final Supplier<? extends Collection<String>> voters;
-    private final UnaryOperator<Collection<AddressEntry>> addresses;
+    private final UnaryOperator<Collection<AddressBookEntry>> addresses;
     private final int supportedLevel;
 
     /**
@@ -41,7 +41,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
             String clusterId,
             LocalMembership membership,
             Supplier<? extends Collection<String>> voters,
-            UnaryOperator<Collection<AddressEntry>> addresses,
+            UnaryOperator<Collection<AddressBookEntry>> addresses,
             int supportedLevel) {
         this.clusterId = clusterId;
         this.membership = membership;
@@ -90,7 +90,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
         if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
-        Collection<AddressEntry> known = addresses.apply(AddressEntryMapper.fromSchema(request.getEntriesList()));
+        Collection<AddressBookEntry> known = addresses.apply(AddressEntryMapper.fromSchema(request.getEntriesList()));
         PeerResponses.send(
                 observer,
                 ExchangeAddressesResponse.newBuilder()

@@ -2,7 +2,7 @@ package io.serviceregistry.node.peer;
 
 import io.serviceregistry.node.membership.MembershipInfo;
 import io.serviceregistry.node.membership.MembershipRecord;
-import io.serviceregistry.node.membership.NodePhase;
+import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.proto.peer.v1.MembershipPhase;
 import java.util.Map;
@@ -11,10 +11,10 @@ import java.util.TreeMap;
 /** Converts a node's identity and membership state to and from the peer schema. */
 final class MembershipInfoMapper {
     private static final String PREFIX = "MEMBERSHIP_PHASE_";
-    private static final Map<NodePhase, MembershipPhase> TO_SCHEMA =
-            ProtoEnumMapper.toSchema(NodePhase.class, MembershipPhase.class, PREFIX);
-    private static final Map<MembershipPhase, NodePhase> FROM_SCHEMA =
-            ProtoEnumMapper.fromSchema(NodePhase.class, MembershipPhase.class, PREFIX);
+    private static final Map<NodeMembershipPhase, MembershipPhase> TO_SCHEMA =
+            ProtoEnumMapper.toSchema(NodeMembershipPhase.class, MembershipPhase.class, PREFIX);
+    private static final Map<MembershipPhase, NodeMembershipPhase> FROM_SCHEMA =
+            ProtoEnumMapper.fromSchema(NodeMembershipPhase.class, MembershipPhase.class, PREFIX);
 
     private MembershipInfoMapper() {}
 
@@ -31,7 +31,7 @@ final class MembershipInfoMapper {
 
     /** Converts a received membership state. Throws if this version does not support its phase, since no decision may be based on it. */
     static MembershipInfo fromSchema(io.serviceregistry.proto.peer.v1.Standing info) {
-        NodePhase phase = ProtoEnumMapper.of(FROM_SCHEMA, info.getPhase());
+        NodeMembershipPhase phase = ProtoEnumMapper.of(FROM_SCHEMA, info.getPhase());
         return MembershipInfo.of(
                 info.getNodeId(),
                 info.getConfiguredList(),

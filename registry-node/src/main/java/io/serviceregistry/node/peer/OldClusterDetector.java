@@ -5,7 +5,7 @@ import io.serviceregistry.node.codec.file.BackupContents;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.membership.MembershipInfo;
-import io.serviceregistry.node.membership.NodePhase;
+import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
@@ -107,8 +107,8 @@ public final class OldClusterDetector {
 
     /** Returns true if the node is a cluster member. A node with an empty directory serves no clients, and may be about to be restored. */
     private static boolean isMember(MembershipInfo info) {
-        NodePhase phase = info.record().phase();
-        return phase == NodePhase.FOUNDER || phase == NodePhase.JOINED;
+        NodeMembershipPhase phase = info.record().phase();
+        return phase == NodeMembershipPhase.FOUNDER || phase == NodeMembershipPhase.JOINED;
     }
 
     private static Map<String, HostPort> targets(BackupContents backup, NodeConfig config) {

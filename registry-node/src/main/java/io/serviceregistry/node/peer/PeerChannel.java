@@ -75,7 +75,7 @@ final class PeerChannel {
         this.channel = builder.nameResolverFactory(HostNameResolver.of(destination, HostPort.HOSTS))
                 .eventLoopGroup(loop)
                 .channelType(NioSocketChannel.class)
-                .intercept(RecipientInterceptor.addressedTo(nodeId))
+                .intercept(RecipientCheckInterceptor.addressedTo(nodeId))
                 .directExecutor() // callers switch threads themselves if needed
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(connectTimeout.toMillis()))
                 .flowControlWindow(GrpcTransport.WINDOW_BYTES)

@@ -4,8 +4,8 @@ import io.grpc.BindableService;
 import io.grpc.Server;
 import io.serviceregistry.node.net.listener.GrpcTlsNegotiator;
 import io.serviceregistry.node.net.listener.GrpcTransport;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import java.io.IOException;
@@ -20,19 +20,19 @@ import java.util.function.UnaryOperator;
  */
 public final class PeerServer implements ProtocolServer {
 
-    private final PortListener listener;
+    private final ListenerSettings listener;
     private final Server server;
 
     /** Creates the server without binding its port. */
-    public PeerServer(String nodeId, PortListener listener, List<BindableService> services) {
+    public PeerServer(String nodeId, ListenerSettings listener, List<BindableService> services) {
         this.listener = listener;
         this.server = GrpcTlsNegotiator.server(
                         GrpcTransport.FOR_PEERS,
                         listener,
                         ReloadingSslContext.forNodes(listener.tls()),
                         UnaryOperator.identity())
-                .intercept(new RecipientInterceptor(nodeId))
-                .intercept(new OriginInterceptor(listener.tls()))
+                .intercept(new RecipientCheckInterceptor(nodeId))
+                .intercept(new SenderIdentityInterceptor(listener.tls()))
                 .directExecutor() // no handler blocks, and every linearizable read waits for a term request
                 .maxInboundMessageSize(PeerChannel.MAX_MESSAGE_BYTES)
                 .addServices(services.stream().map(BindableService::bindService).toList())

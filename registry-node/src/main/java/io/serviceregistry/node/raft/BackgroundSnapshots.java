@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Takes snapshots without blocking the apply thread, which only captures an immutable image in constant time. Another thread writes the
  * file.
  *
- * <p>Snapshots are taken of a state that has passed the consistency check ({@link PendingSnapshot}). Ratis is notified only once a
+ * <p>Snapshots are taken of a state that has passed the consistency check ({@link SnapshotAwaitingVerification}). Ratis is notified only once a
  * snapshot is durable, and then purges the log up to it. At most one snapshot is written at a time.
  */
 final class BackgroundSnapshots {
@@ -54,7 +54,7 @@ final class BackgroundSnapshots {
     private final Executor writer;
     private final FaultHandler faults;
     private final Runnable onDurable;
-    private final PendingSnapshot candidate;
+    private final SnapshotAwaitingVerification candidate;
     private @Nullable SnapshotDirectory directory;
     private @Nullable SnapshotInstaller install;
     private final AtomicLong entriesSince = new AtomicLong(); // written only by the apply thread
@@ -91,7 +91,7 @@ final class BackgroundSnapshots {
             FaultHandler faults,
             Runnable onDurable) {
         this.settings = settings;
-        this.candidate = new PendingSnapshot(judge);
+        this.candidate = new SnapshotAwaitingVerification(judge);
         this.clock = clock;
         this.writer = writer;
         this.faults = faults;

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.config.cluster.ClusterMember;
-import io.serviceregistry.node.raft.storage.AcknowledgedIndexMark;
-import io.serviceregistry.node.raft.storage.LogLowWaterMark;
-import io.serviceregistry.node.raft.storage.LowWaterMarkUpdater;
+import io.serviceregistry.node.raft.storage.AcknowledgedIndexFile;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile;
+import io.serviceregistry.node.raft.storage.DurableLogIndexUpdater;
 import io.serviceregistry.node.raft.storage.RaftPaths;
-import io.serviceregistry.node.raft.storage.RatisStoredEntries;
+import io.serviceregistry.node.raft.storage.StartupLogReader;
 import io.serviceregistry.node.raft.storage.StorageRecovery;
-import io.serviceregistry.node.raft.storage.VotingFence;
+import io.serviceregistry.node.raft.storage.VoteBlockAfterLogLoss;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
 import io.serviceregistry.node.raft.transport.RaftPortGuard;
 import io.serviceregistry.node.raft.transport.RaftPortLimits;
@@ -17,20 +17,20 @@ import io.serviceregistry.node.raft.workaround.CacheEvictionWaiter;
 import io.serviceregistry.node.raft.workaround.CommitIndexGuard;
 import io.serviceregistry.node.raft.workaround.DuplicateAppendGuard;
 import io.serviceregistry.node.raft.workaround.MemberIdTransport;
-import io.serviceregistry.node.raft.workaround.NodeRpcType;
+import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import io.serviceregistry.node.raft.workaround.SnapshotChunkOrderGuard;
 import io.serviceregistry.node.raft.workaround.SnapshotConfigurationGuard;
 import io.serviceregistry.node.raft.workaround.StaleSnapshotChunkGuard;
 import io.serviceregistry.node.raft.workaround.UnsyncedAckGuard;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.raft.workaround.election.ElectionEligibility;
-import io.serviceregistry.node.raft.workaround.election.PromptElection;
+import io.serviceregistry.node.raft.workaround.election.FastElectionTrigger;
 import io.serviceregistry.node.replication.ConsensusControl;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.LocalLogReader;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.storage.disk.MonitoredDisk;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -60,7 +60,7 @@ public final class RatisNode implements ConsensusControl {
     /** Delays of the log purge requests after a snapshot. The second is a retry in case Ratis rejects the first. */
     private static final long[] PURGE_AFTER_MILLIS = {1_000, 10_000};
 
-    /** Interval of low-water mark updates, each a small fsync. {@link AcknowledgedIndexMark} covers the time in between. */
+    /** Interval of low-water mark updates, each a small fsync. {@link AcknowledgedIndexFile} covers the time in between. */
     private static final long MARK_INTERVAL_MILLIS = 1_000;
 
     private static final long CHECK_INTERVAL_MILLIS = 1_000; // between a leader's checks of its followers
@@ -73,16 +73,16 @@ public final class RatisNode implements ConsensusControl {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final BackgroundSnapshots snapshots;
-    private final LowWaterMarkUpdater markUpdater;
-    private final VotingFence fence;
-    private final RepairRecorder repairs;
-    private final RatisStoredEntries retained;
+    private final DurableLogIndexUpdater markUpdater;
+    private final VoteBlockAfterLogLoss fence;
+    private final StorageRepairRecorder repairs;
+    private final StartupLogReader retained;
     private final Executor snapshotWriter;
     private final RatisReplicator replicator;
     private final RatisConsensusView consensus;
     private final RatisDiskStatus disk;
     private final ElectionEligibility eligibility;
-    private final PromptElection election;
+    private final FastElectionTrigger election;
     private final ScheduledExecutorService timer;
     private final RatisAdminRequests requests;
     private final RatisMemberInspector inspector;
@@ -123,7 +123,7 @@ public final class RatisNode implements ConsensusControl {
                 settings, deps.applier().verifier(), deps.clock(), snapshotWriter, deps.faults(), this::purgeLog);
         StorageRecovery recovered =
                 StorageRecovery.run(settings.storageDir(), settings.clusterId(), initialVoters.size(), deps.preload());
-        LogLowWaterMark lowWater = recovered.lowWater();
+        DurableLogIndexFile lowWater = recovered.lowWater();
         this.fence = recovered.fence();
         this.repairs = recovered.repairs();
         AppendVoteOrderGuard order = AppendVoteOrderGuard.findIn(interceptors);
@@ -131,7 +131,7 @@ public final class RatisNode implements ConsensusControl {
         RatisStateMachine stateMachine =
                 new RatisStateMachine(settings.clusterId(), deps, snapshots, recovered, transformer, order);
         this.names = new MemberResolverProvider(deps.movedTo());
-        Parameters parameters = NodeRpcType.parameters(names, deps.tls(), deps.clock(), fence::isActive);
+        Parameters parameters = PatchedRatisRpcType.parameters(names, deps.tls(), deps.clock(), fence::isActive);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             builder.intercept(new DuplicateAppendGuard(this::division));
             builder.intercept(new UnsyncedAckGuard(() -> division().getRaftLog()));
@@ -155,15 +155,15 @@ public final class RatisNode implements ConsensusControl {
                 .build();
         this.division = server.getDivision(groupId);
         this.requests = new RatisAdminRequests(server, groupId, deps.requests());
-        this.markUpdater = new LowWaterMarkUpdater(lowWater, division, deps.faults());
-        this.retained = new RatisStoredEntries(division, lowWater.mark().index());
+        this.markUpdater = new DurableLogIndexUpdater(lowWater, division, deps.faults());
+        this.retained = new StartupLogReader(division, lowWater.mark().index());
         this.replicator = new RatisReplicator(division);
         this.consensus =
                 new RatisConsensusView(division, stateMachine, deps.applier().verifier());
         this.inspector = new RatisMemberInspector(division, consensus, settings.electionTimeoutMin());
         this.disk = new RatisDiskStatus(this, division, stateMachine);
         this.eligibility = new ElectionEligibility(requests::pauseElections, timer);
-        this.election = new PromptElection(
+        this.election = new FastElectionTrigger(
                 server,
                 division,
                 settings.electionTimeoutMin(),
@@ -258,13 +258,13 @@ public final class RatisNode implements ConsensusControl {
         return fence.isActive();
     }
 
-    /** Lifts the voting fence. Called by {@link LogRepair}, and by tests that inject a bug. Blocks on disk I/O. */
+    /** Lifts the voting fence. Called by {@link LogRepairMonitor}, and by tests that inject a bug. Blocks on disk I/O. */
     void liftFence() throws IOException {
         fence.lift();
     }
 
     /** Returns the repairs that were made to the Raft files at startup. */
-    public RepairRecorder repairs() {
+    public StorageRepairRecorder repairs() {
         return repairs;
     }
 

@@ -2,7 +2,7 @@ package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.raft.storage.LogRecordFormat;
 import io.serviceregistry.node.raft.storage.SnapshotDirectory;
-import io.serviceregistry.node.raft.workaround.NodeRpcType;
+import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import io.serviceregistry.node.raft.workaround.SnapshotTransfer;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -107,7 +107,7 @@ final class RatisProperties {
     }
 
     private static void setTransport(RaftProperties properties, RaftSettings settings) {
-        RaftConfigKeys.Rpc.setType(properties, new NodeRpcType());
+        RaftConfigKeys.Rpc.setType(properties, new PatchedRatisRpcType());
         GrpcConfigKeys.Server.setHost(properties, settings.bindHost());
         GrpcConfigKeys.Server.setPort(properties, settings.self().raft().port());
         GrpcConfigKeys.Server.setHeartbeatChannel(properties, true); // Queued entries must not delay heartbeats.

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.raft.workaround.NodeRpcType;
+import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import java.io.File;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -132,7 +132,7 @@ final class RatisSafetyCheck {
                 is(
                         RaftConfigKeys.Rpc.TYPE_KEY,
                         RatisSafetyCheck::rpcType,
-                        NodeRpcType.class.getName(),
+                        PatchedRatisRpcType.class.getName(),
                         "the interceptors of the Raft port require gRPC"),
                 // Snapshots and log purging.
                 is(

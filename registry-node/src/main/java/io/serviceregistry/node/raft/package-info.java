@@ -5,7 +5,7 @@
  * <h2>Defects of Ratis 3.3.0 and their workarounds</h2>
  *
  * <p>Most workarounds are in {@code workaround} and {@code workaround.election}. Those for files are in {@code storage}, and those for the
- * port and for addresses in {@code transport}. {@link NodeRpcType} installs the ones that wrap Ratis' transport.
+ * port and for addresses in {@code transport}. {@link PatchedRatisRpcType} installs the ones that wrap Ratis' transport.
  *
  * <p>Review each row when upgrading Ratis. Its tests fail without the workaround, so they show whether it is still needed. A dash in the
  * last column means that no upstream report was found.
@@ -42,13 +42,13 @@
  * {@code AppendStreamTracker}</td> <td>{@code SlowLinkClusterTest}</td><td>-</td></tr>
  * <tr><td>After an appender fails, a voter counts as a joining node, and a joining node becomes a voter without an appender</td>
  * <td>{@code AppenderRestartFix}</td> <td>{@code FailedReplicationClusterTest}</td><td>-</td></tr>
- * <tr><td>On a busy leader, the join of a dead node never times out</td> <td>{@code JoinTimeout}</td>
+ * <tr><td>On a busy leader, the join of a dead node never times out</td> <td>{@code MemberJoinTimeout}</td>
  * <td>{@code FailedReplicationClusterTest}</td><td>-</td></tr>
  * <tr><td>In a forced election, the candidate requests votes repeatedly without a pre-vote</td> <td>{@link PreVoteEnforcer}</td>
  * <td>{@code CandidateClusterTest}</td><td>-</td></tr>
  * <tr><td>A thread that is delayed after counting votes makes the node the leader of a later term</td> <td>{@link RatisStateMachine} stops
  * the node</td> <td>{@code CandidateClusterTest}</td><td>-</td></tr>
- * <tr><td>Detecting a dead leader takes up to two election timeouts</td> <td>{@link PromptElection}, {@code ElectionTimer}</td>
+ * <tr><td>Detecting a dead leader takes up to two election timeouts</td> <td>{@link FastElectionTrigger}, {@code ElectionTimer}</td>
  * <td>{@code PromptElectionClusterTest}, {@code ElectionTimerTest}</td><td>-</td></tr>
  * <tr><td>Elections cannot be paused while the member starts</td> <td>{@link ElectionEligibility}</td> <td>{@code ElectionEligibilityTest}</td><td>-</td></tr>
  * <tr><td>Messages addressed to another member are accepted</td> <td>{@link RaftRecipientGuard}</td>
@@ -60,8 +60,8 @@
  * <tr><td>All data that is readable at startup is assumed to be durable</td> <td>{@link RaftFileSync}</td>
  * <td>{@code RaftFileSyncTest}</td><td>-</td></tr>
  * <tr><td>A log that is truncated or has a gap is either accepted, or rejected without a reason</td> <td>{@link StorageRecovery},
- * {@link LogLowWaterMark}, {@link AcknowledgedIndexMark}, {@link VotingFence}</td> <td>{@code StorageRecoveryTest},
- * {@code LogLowWaterMarkTest}</td><td>-</td></tr>
+ * {@link DurableLogIndexFile}, {@link AcknowledgedIndexFile}, {@link VoteBlockAfterLogLoss}</td> <td>{@code StorageRecoveryTest},
+ * {@code DurableLogIndexFileTest}</td><td>-</td></tr>
  * <tr><td>A missing or damaged MD5 file hides a snapshot</td> <td>{@link SnapshotDirectory}</td>
  * <td>{@code SnapshotDirectoryTest}</td><td>-</td></tr>
  * <tr><td>An interrupted installation leaves no snapshot, and a damaged snapshot replaces an intact one</td>
@@ -70,7 +70,7 @@
  * <td>{@code BackgroundSnapshotsTest}</td><td>by design</td></tr>
  * <tr><td>Closing the log can deadlock with the cache eviction thread</td> <td>{@link CacheEvictionWaiter}</td>
  * <td>{@code CacheEvictionWaiterTest}</td><td>RATIS-2719</td></tr>
- * <tr><td>Followers learn of a commit only with the next heartbeat</td> <td>{@code PromptCommitAppender}</td>
+ * <tr><td>Followers learn of a commit only with the next heartbeat</td> <td>{@code EagerCommitAppender}</td>
  * <td>{@code PromptCommitClusterTest}</td><td>-</td></tr>
  * <tr><td>"Async" requests block on the member's lock, which is never released if the disk is stuck</td> <td>{@link RatisAdminRequests}</td>
  * <td>{@code RatisAdminRequestsClusterTest}</td><td>-</td></tr>
@@ -95,7 +95,7 @@
  * <table>
  * <caption>Calls that bypass the interceptors</caption>
  * <tr><th>Call</th><th>Caller</th><th>Why it is safe</th></tr>
- * <tr><td>{@code startLeaderElection}</td><td>{@link PromptElection}</td> <td>It makes the node a candidate, so it is called inside
+ * <tr><td>{@code startLeaderElection}</td><td>{@link FastElectionTrigger}</td> <td>It makes the node a candidate, so it is called inside
  * {@link AppendVoteOrderGuard#runExclusively}.</td></tr>
  * <tr><td>{@code submitClientRequestAsync}</td><td>{@link RatisReplicator}</td> <td>Only a leader appends. The role check and the in-memory
  * append are atomic under the division lock, which votes also require.</td></tr>
@@ -108,15 +108,15 @@
  * <tr><td>{@code snapshotManagementAsync}</td><td>{@link RatisAdminRequests#purge}, after a local snapshot</td> <td>Ratis purges only applied
  * entries that a durable snapshot covers. The last entries are retained ({@link RatisSafetyCheck}), so an append in progress still finds its
  * previous entry.</td></tr>
- * <tr><td>{@code getServerRpc().requestVote}</td><td>{@link PromptElection}</td> <td>It sends a pre-vote, which is not binding and changes
+ * <tr><td>{@code getServerRpc().requestVote}</td><td>{@link FastElectionTrigger}</td> <td>It sends a pre-vote, which is not binding and changes
  * no local state.</td></tr>
  * <tr><td>{@code handleException} of the transport</td><td>{@code UnresponsiveMemberMonitor}</td> <td>It drops messages, which Raft
  * tolerates.</td></tr>
  * <tr><td>{@code FollowerInfo.setSnapshotIndex}</td><td>{@code SnapshotSender}</td> <td>As in Ratis' own transfer: the follower has
  * installed the snapshot, or has committed its last entry.</td></tr>
  * <tr><td>{@code FollowerInfoImpl.catchUp}, {@code onFollowerSuccessAppendEntries}</td> <td>{@code AppenderRestartFix},
- * {@code JoinTimeout}</td> <td>Neither changes a match index, so neither commits an entry.</td></tr>
- * <tr><td>{@code RaftLog.updateCommitIndex}</td><td>{@link RatisStoredEntries}, at startup</td> <td>It restores a commit index that this node had
+ * {@code MemberJoinTimeout}</td> <td>Neither changes a match index, so neither commits an entry.</td></tr>
+ * <tr><td>{@code RaftLog.updateCommitIndex}</td><td>{@link StartupLogReader}, at startup</td> <td>It restores a commit index that this node had
  * before, and only if the log still reaches it.</td></tr>
  * <tr><td>{@code getInfo}, {@code getRaftConf}, {@code getRaftLog}, {@code getRaftStorage}</td><td>many</td> <td>They are
  * read-only.</td></tr>
@@ -125,16 +125,16 @@
 @NullMarked
 package io.serviceregistry.node.raft;
 
-import io.serviceregistry.node.raft.storage.AcknowledgedIndexMark;
-import io.serviceregistry.node.raft.storage.LogLowWaterMark;
+import io.serviceregistry.node.raft.storage.AcknowledgedIndexFile;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile;
 import io.serviceregistry.node.raft.storage.RaftConfigurationFile;
 import io.serviceregistry.node.raft.storage.RaftFileSync;
-import io.serviceregistry.node.raft.storage.RatisStoredEntries;
 import io.serviceregistry.node.raft.storage.SnapshotDirectory;
 import io.serviceregistry.node.raft.storage.SnapshotInstaller;
+import io.serviceregistry.node.raft.storage.StartupLogReader;
 import io.serviceregistry.node.raft.storage.StorageRecovery;
 import io.serviceregistry.node.raft.storage.TermAndVoteFile;
-import io.serviceregistry.node.raft.storage.VotingFence;
+import io.serviceregistry.node.raft.storage.VoteBlockAfterLogLoss;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
 import io.serviceregistry.node.raft.transport.RaftPortGuard;
 import io.serviceregistry.node.raft.transport.RaftRecipientGuard;
@@ -142,7 +142,7 @@ import io.serviceregistry.node.raft.workaround.CacheEvictionWaiter;
 import io.serviceregistry.node.raft.workaround.CommitIndexGuard;
 import io.serviceregistry.node.raft.workaround.DuplicateAppendGuard;
 import io.serviceregistry.node.raft.workaround.MemberIdTransport;
-import io.serviceregistry.node.raft.workaround.NodeRpcType;
+import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import io.serviceregistry.node.raft.workaround.SnapshotChunkOrderGuard;
 import io.serviceregistry.node.raft.workaround.SnapshotConfigurationGuard;
 import io.serviceregistry.node.raft.workaround.SnapshotTransfer;
@@ -151,6 +151,6 @@ import io.serviceregistry.node.raft.workaround.UnsyncedAckGuard;
 import io.serviceregistry.node.raft.workaround.election.AppendVoteOrderGuard;
 import io.serviceregistry.node.raft.workaround.election.CandidacyPeriod;
 import io.serviceregistry.node.raft.workaround.election.ElectionEligibility;
+import io.serviceregistry.node.raft.workaround.election.FastElectionTrigger;
 import io.serviceregistry.node.raft.workaround.election.PreVoteEnforcer;
-import io.serviceregistry.node.raft.workaround.election.PromptElection;
 import org.jspecify.annotations.NullMarked;

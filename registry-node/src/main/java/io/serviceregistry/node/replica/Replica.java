@@ -5,8 +5,8 @@ import io.serviceregistry.node.consistency.ConsistencyChecker;
 import io.serviceregistry.node.consistency.FeatureLevelRaiser;
 import io.serviceregistry.node.lease.CriticalInstanceRemover;
 import io.serviceregistry.node.lease.LeaseExpirer;
+import io.serviceregistry.node.lease.OverrideAndGrantExpirer;
 import io.serviceregistry.node.lease.RenewalBatcher;
-import io.serviceregistry.node.lease.TimedStateExpirer;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.PeerFeatureLevels;
 import io.serviceregistry.node.replication.PeerTransport;
@@ -57,7 +57,7 @@ public final class Replica {
                 List.of(
                         expirer,
                         remover,
-                        new TimedStateExpirer(),
+                        new OverrideAndGrantExpirer(),
                         new AccessControlEnabler(settings.enforceAccess()),
                         new ConsistencyChecker(state.digests(), consensus, peers, clock),
                         new FeatureLevelRaiser(settings.supportedLevel(), consensus, peers, clock),
@@ -81,7 +81,7 @@ public final class Replica {
                 threads.loops(),
                 settings.readIndexTimeout());
         state.dispatcher().onLeadership(writes::wake);
-        state.feed().subscribe(new ExpiryLogger(() -> barrier.ageMillis().isPresent()), threads.completions());
+        state.feed().subscribe(new LeaseExpiryLogger(() -> barrier.ageMillis().isPresent()), threads.completions());
     }
 
     /** Returns the state that results from the log entries applied on this node. */

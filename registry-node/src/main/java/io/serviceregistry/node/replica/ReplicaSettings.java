@@ -1,6 +1,6 @@
 package io.serviceregistry.node.replica;
 
-import io.serviceregistry.node.replication.write.WriteConfig;
+import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
 
@@ -17,6 +17,6 @@ public record ReplicaSettings(
         int supportedLevel,
         int digestInterval,
         WatchLimits watches,
-        WriteConfig writes,
+        WriteBatchConfig writes,
         Duration readIndexTimeout,
         boolean enforceAccess) {}

@@ -20,8 +20,8 @@ public final class ReplicaState {
     private final LocalStateVerifier verifier;
     private final ChangeFeed feed;
     private final WatchHub watches;
-    private final ChangeCounters counts = new ChangeCounters();
-    private final ChangeDispatcher dispatcher;
+    private final InstanceChangeCounters counts = new InstanceChangeCounters();
+    private final ApplyEventDispatcher dispatcher;
     private final LogApplier applier;
 
     /**
@@ -40,7 +40,7 @@ public final class ReplicaState {
         // These subscribers never block, and a hand-off would add to the latency of every watch event.
         feed.subscribe(watches, Runnable::run);
         feed.subscribe(counts, Runnable::run);
-        this.dispatcher = new ChangeDispatcher(feed, threads.completions());
+        this.dispatcher = new ApplyEventDispatcher(feed, threads.completions());
         this.applier = new LogApplier(views, dispatcher, verifier, settings.supportedLevel());
     }
 
@@ -75,11 +75,11 @@ public final class ReplicaState {
     }
 
     /** Returns the counters of instance changes by reason. */
-    public ChangeCounters counts() {
+    public InstanceChangeCounters counts() {
         return counts;
     }
 
-    ChangeDispatcher dispatcher() {
+    ApplyEventDispatcher dispatcher() {
         return dispatcher;
     }
 }

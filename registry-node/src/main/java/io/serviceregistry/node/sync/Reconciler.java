@@ -39,9 +39,9 @@ public final class Reconciler<K, S, T> {
      * empty inventory. A write reports each instance that the target rejects, with the reason, to {@code rejected}.
      */
     public interface Adapter<K, S, T> {
-        Inventory<K, S> source() throws IOException;
+        SyncInventory<K, S> source() throws IOException;
 
-        Inventory<K, T> target() throws IOException;
+        SyncInventory<K, T> target() throws IOException;
 
         boolean isUpToDate(T copy, S original);
 
@@ -94,8 +94,8 @@ public final class Reconciler<K, S, T> {
     }
 
     private List<String> runRound(Adapter<K, S, T> adapter) throws IOException {
-        Inventory<K, S> source = adapter.source();
-        Inventory<K, T> target = adapter.target();
+        SyncInventory<K, S> source = adapter.source();
+        SyncInventory<K, T> target = adapter.target();
         Predicate<K> writable = key ->
                 source.covers(key) && target.covers(key) && !target.originals().containsKey(key);
         Map<K, S> puts = filter(source.originals(), (key, original) -> {
@@ -120,7 +120,8 @@ public final class Reconciler<K, S, T> {
         return problems;
     }
 
-    private boolean defersRemovals(Adapter<K, S, T> adapter, int missing, Inventory<K, T> target) throws IOException {
+    private boolean defersRemovals(Adapter<K, S, T> adapter, int missing, SyncInventory<K, T> target)
+            throws IOException {
         if (adapter.suspectsDataLoss(missing, target.copies().size())) {
             long sinceNanos = Objects.requireNonNullElse(suspectedAtNanos, clock.monotonicNanos());
             suspectedAtNanos = sinceNanos;

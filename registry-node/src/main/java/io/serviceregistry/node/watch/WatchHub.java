@@ -3,8 +3,8 @@ package io.serviceregistry.node.watch;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.feed.ChangeHistory;
 import io.serviceregistry.node.feed.ChangeLog;
+import io.serviceregistry.node.feed.ChangeLogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
@@ -253,8 +253,8 @@ public final class WatchHub implements ChangeSubscriber {
     }
 
     /** Returns read-only access to the retained changes. */
-    public ChangeHistory history() {
-        return new ChangeHistory(log);
+    public ChangeLogView history() {
+        return new ChangeLogView(log);
     }
 
     /** Returns the number of open watches. */

@@ -53,7 +53,7 @@ public final class WatchSubscription {
     private final WatchCounters counts;
     private final Consumer<WatchSubscription> onClose;
     private final AtomicInteger wakes = new AtomicInteger();
-    private final PendingRevision pending = new PendingRevision();
+    private final NextUnreadRevision pending = new NextUnreadRevision();
     /** The revision of the next bookmark message, which is sent only if no change is pending by then. */
     private volatile long bookmark = NO_BOOKMARK;
 
@@ -66,8 +66,8 @@ public final class WatchSubscription {
 
     // This field and the following ones are confined to the current run.
     private long position;
-    private @Nullable SnapshotCursor snapshot;
-    private @Nullable ChangeCursor changes;
+    private @Nullable WatchSnapshotCursor snapshot;
+    private @Nullable WatchEventBatchCursor changes;
 
     /** A message that is waiting for response memory. It is sent before any other message. */
     private @Nullable WatchMessage unsent;
@@ -105,7 +105,7 @@ public final class WatchSubscription {
         this.counts = counts;
         this.onClose = onClose;
         this.position = position;
-        this.snapshot = snapshot == null ? null : new SnapshotCursor(snapshot, filter, limits.get());
+        this.snapshot = snapshot == null ? null : new WatchSnapshotCursor(snapshot, filter, limits.get());
     }
 
     WatchFilter filter() {
@@ -241,12 +241,12 @@ public final class WatchSubscription {
             } // otherwise the watcher already has a newer state
             return true;
         }
-        SnapshotCursor cursor = snapshot;
+        WatchSnapshotCursor cursor = snapshot;
         if (cursor != null) {
             sendSnapshot(cursor);
             return true;
         }
-        ChangeCursor openBatch = changes;
+        WatchEventBatchCursor openBatch = changes;
         if (openBatch != null) {
             Changes part = openBatch.next();
             changes = part.continues() ? openBatch : null;
@@ -296,13 +296,13 @@ public final class WatchSubscription {
 
     private void startResync(PendingResync next) {
         changes = null;
-        snapshot = new SnapshotCursor(next.view(), filter, limits.get());
+        snapshot = new WatchSnapshotCursor(next.view(), filter, limits.get());
         position = next.view().image().revision();
         counts.countResync(next.reason());
         send(new Resync(next.reason()));
     }
 
-    private void sendSnapshot(SnapshotCursor cursor) {
+    private void sendSnapshot(WatchSnapshotCursor cursor) {
         List<InstanceView> part = cursor.next();
         if (part.isEmpty()) {
             snapshot = null;
@@ -329,7 +329,7 @@ public final class WatchSubscription {
         long before = position;
         position = step.toRevision();
         if (step.events().hasNext()) {
-            changes = new ChangeCursor(before, step, limits.get());
+            changes = new WatchEventBatchCursor(before, step, limits.get());
         }
         return true;
     }

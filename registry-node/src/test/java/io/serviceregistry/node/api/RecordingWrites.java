@@ -1,6 +1,6 @@
 package io.serviceregistry.node.api;
 
-import io.serviceregistry.node.api.cluster.RenewalSubmitter;
+import io.serviceregistry.node.api.cluster.LeaseRenewalSubmitter;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandResult;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A fake single-node log that records each submitted command, applies it immediately and publishes the resulting view. */
-public final class RecordingWrites implements CommandSubmitter, RenewalSubmitter {
+public final class RecordingWrites implements CommandSubmitter, LeaseRenewalSubmitter {
     /** A submitted command with its write queue and timeout. */
     public record Submitted(WritePriority lane, LoggedCommand command, Duration timeout) {}
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackupSchedulerTest implements BackupScheduler.Source {
     private static final Duration INTERVAL = Duration.ofHours(1);
-    private static final BackupSeries SERIES = series("n1", "a");
+    private static final BackupFileNaming SERIES = series("n1", "a");
 
     private final ManualClock clock = new ManualClock();
     private StateMachineDriver registry = StateMachineDriver.started();
@@ -171,11 +171,11 @@ class BackupSchedulerTest implements BackupScheduler.Source {
         assertThat(files()).isEqualTo(good);
     }
 
-    private static BackupSeries series(String nodeId, String incarnation) {
-        return new BackupSeries("test", nodeId, new TreeMap<>(Map.of("n1", incarnation)));
+    private static BackupFileNaming series(String nodeId, String incarnation) {
+        return new BackupFileNaming("test", nodeId, new TreeMap<>(Map.of("n1", incarnation)));
     }
 
-    private BackupScheduler start(BackupSeries series, long reserveBytes) {
+    private BackupScheduler start(BackupFileNaming series, long reserveBytes) {
         return new BackupScheduler(
                 new BackupConfig(Optional.of(dir), INTERVAL, 2),
                 new BackupDirectory(dir, series, temporary, reserveBytes),

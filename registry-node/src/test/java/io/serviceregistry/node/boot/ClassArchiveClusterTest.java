@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Detects a failing {@link ClassLoadingRehearsal}. No other test would, because nodes also start silently without a class archive. */
+/** Detects a failing {@link NodeCdsTrainingRun}. No other test would, because nodes also start silently without a class archive. */
 class ClassArchiveClusterTest {
     @Test
     void aNodeLoadsItsClassesFromTheArchive(@TempDir Path directory) throws Exception {

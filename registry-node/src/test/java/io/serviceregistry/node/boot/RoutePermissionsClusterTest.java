@@ -3,8 +3,8 @@ package io.serviceregistry.node.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.protocol.consul.ConsulPermissionTable;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -112,10 +112,10 @@ class RoutePermissionsClusterTest {
     private static final String INSTANCE =
             "{'app': 'orders', 'hostName': 'orders', 'ipAddr': '10.0.0.7', 'dataCenterInfo': {'name': 'MyOwn'}}";
 
-    private final Queue<ApiAction> actions = new ConcurrentLinkedQueue<>();
+    private final Queue<ApiRequestKind> actions = new ConcurrentLinkedQueue<>();
     private final NodeTestHooks recordingHooks = new NodeTestHooks() {
         @Override
-        public void onAdmission(ApiCaller caller, ApiAction action) {
+        public void onAdmission(ApiCaller caller, ApiRequestKind action) {
             actions.add(action);
         }
     };

@@ -9,7 +9,7 @@ import io.serviceregistry.node.datadir.DataDirectory;
 import io.serviceregistry.node.datadir.MembershipFile;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.metrics.MetricSamples;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -61,7 +61,7 @@ final class ScrapedNode implements AutoCloseable {
         // Raft.
         Path data = Files.createDirectories(directory.resolve("n1"));
         DataDirectory.open(data, "measured", "n1").close();
-        MembershipFile record = MembershipFile.open(data, false, new RepairRecorder(data));
+        MembershipFile record = MembershipFile.open(data, false, new StorageRepairRecorder(data));
         record.write(record.current()
                 .asBootstrapNode(Map.of("n1", record.current().incarnation(), "n2", "another", "n3", "a third")));
         return new ScrapedNode(directory, 3);

@@ -5,7 +5,7 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.lease.ExpireLeases;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.replication.Replicator;
 import io.serviceregistry.node.replication.ViewPublisher;
 import java.util.ArrayList;
@@ -57,9 +57,9 @@ public final class StaleTermReplicator implements Replicator {
     }
 
     private List<LoggedCommand> expiries(long formerTerm) {
-        List<LeaseRef> seen = views.current().image().leases().values().stream()
+        List<LeaseExpiryCandidate> seen = views.current().image().leases().values().stream()
                 .filter(lease -> lease.ttlMillis() != InstanceSpec.NO_TTL)
-                .map(lease -> new LeaseRef(lease.id(), lease.renewals()))
+                .map(lease -> new LeaseExpiryCandidate(lease.id(), lease.renewals()))
                 .toList();
         List<LoggedCommand> expiries = new ArrayList<>();
         for (int from = 0; from < seen.size(); from += ExpireLeases.MAX_LEASES) {

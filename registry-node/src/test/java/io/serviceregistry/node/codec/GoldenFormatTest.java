@@ -14,11 +14,11 @@ import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
@@ -45,7 +45,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -237,7 +237,7 @@ class GoldenFormatTest {
     /** Returns an entry with every command of the first feature level, both with all fields set and with optional fields absent. */
     private static LogEntry entry() {
         InstanceKey key = InstanceKey.of("default", "payments", "i-3");
-        InstanceSpec spec = SampleStateImages.spec(key, DeclaredStatus.STARTING);
+        InstanceSpec spec = SampleStateImages.spec(key, DeclaredInstanceStatus.STARTING);
         InstanceSpec plain = InstanceSpec.builder(InstanceKey.of("zürich", "\uD83D\uDE80", "a/b"))
                 .metadata(spec.metadata().headMap(""))
                 .weight(0)
@@ -246,14 +246,15 @@ class GoldenFormatTest {
         List<Command> commands = new ArrayList<>(List.of(
                 new RegisterInstance(spec, Condition.NONE, 0),
                 new RegisterInstance(plain, Condition.IF_ABSENT, 0),
-                new RegisterInstance(spec.withStatus(DeclaredStatus.DRAINING), Condition.PREVIOUS_LEASE, 40_771),
+                new RegisterInstance(
+                        spec.withStatus(DeclaredInstanceStatus.DRAINING), Condition.PREVIOUS_LEASE, 40_771),
                 new RenewLeases(new long[] {5, 6, 300, 1L << 40}),
                 new UpdateInstance(
-                        key, 40_771, 9_123, DeclaredStatus.OUT_OF_SERVICE, spec.metadata(), spec.checks(), 50),
+                        key, 40_771, 9_123, DeclaredInstanceStatus.OUT_OF_SERVICE, spec.metadata(), spec.checks(), 50),
                 new UpdateInstance(key, UpdateInstance.ANY, UpdateInstance.ANY, null, null, null, 0),
-                new UpdateInstance(key, 1, 2, DeclaredStatus.DOWN, plain.metadata(), List.of(), 3),
+                new UpdateInstance(key, 1, 2, DeclaredInstanceStatus.DOWN, plain.metadata(), List.of(), 3),
                 new DeregisterInstance(key, 40_771),
-                new ExpireLeases(7, List.of(new LeaseRef(40_771, 12), new LeaseRef(40_772, 0))),
+                new ExpireLeases(7, List.of(new LeaseExpiryCandidate(40_771, 12), new LeaseExpiryCandidate(40_772, 0))),
                 new BeginTerm(7),
                 new AdoptSettings(settings),
                 new ClearOverride(OverrideScope.of(key)),
@@ -262,7 +263,7 @@ class GoldenFormatTest {
                 new Barrier(),
                 new CompareStates(
                         7, 4_700, List.of(new DigestReport("n1", 0xFEDCBA9876543210L), new DigestReport("n2", null)))));
-        for (DeclaredStatus status : DeclaredStatus.values()) {
+        for (DeclaredInstanceStatus status : DeclaredInstanceStatus.values()) {
             commands.add(new SetOverride(OverrideScope.of(key), status, "disk " + status, "ops", 3_600_000));
         }
         List<LoggedCommand> logged = new ArrayList<>();
@@ -280,8 +281,8 @@ class GoldenFormatTest {
         OverrideScope zone = OverrideScope.of(new ZoneKey("zürich", "eu-1a"));
         List<Command> commands = List.of(
                 new RaiseFeatureLevel(7, 2),
-                new SetOverride(service, DeclaredStatus.DRAINING, "move", "ana", 3_600_000),
-                new SetOverride(zone, DeclaredStatus.DOWN, "power", "bob", 0),
+                new SetOverride(service, DeclaredInstanceStatus.DRAINING, "move", "ana", 3_600_000),
+                new SetOverride(zone, DeclaredInstanceStatus.DOWN, "power", "bob", 0),
                 new ClearOverride(service),
                 new ClearOverride(zone));
         return new LogEntry(
@@ -308,7 +309,7 @@ class GoldenFormatTest {
         List<Command> commands = List.of(
                 new RegisterInstance(spec, Condition.NONE, 0, 12),
                 new UpdateInstance(spec.key(), 39, 0, null, null, spec.checks(), 0, spec.origin()),
-                new UpdateInstance(spec.key(), 39, 0, null, null, null, 0, InstanceOrigin.NONE),
+                new UpdateInstance(spec.key(), 39, 0, null, null, null, 0, ProtocolSpecificData.NONE),
                 new ReportCheck(
                         spec.key(),
                         39,

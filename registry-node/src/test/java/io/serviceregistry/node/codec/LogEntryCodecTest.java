@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
@@ -155,7 +155,7 @@ class LogEntryCodecTest {
             metadata.put("a", "1");
             metadata.put("b", "2");
             LoggedCommand command =
-                    LoggedCommand.internal(new UpdateInstance(KEY, 0, 0, DeclaredStatus.UP, metadata, null, 0));
+                    LoggedCommand.internal(new UpdateInstance(KEY, 0, 0, DeclaredInstanceStatus.UP, metadata, null, 0));
             assertThatThrownBy(() -> CommandCodec.toProto(command))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessage("metadata: a (expected: after b)");
@@ -304,8 +304,8 @@ class LogEntryCodecTest {
     }
 
     private static Builder sample() {
-        LoggedCommand command =
-                LoggedCommand.internal(new SetOverride(OverrideScope.of(KEY), DeclaredStatus.DOWN, "disk", "ops", 0));
+        LoggedCommand command = LoggedCommand.internal(
+                new SetOverride(OverrideScope.of(KEY), DeclaredInstanceStatus.DOWN, "disk", "ops", 0));
         return io.serviceregistry.proto.log.v1.Entry.newBuilder()
                 .setFormat(LogEntryCodec.FORMAT)
                 .addCommands(CommandCodec.toProto(command));

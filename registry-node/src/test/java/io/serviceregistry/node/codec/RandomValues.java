@@ -5,15 +5,15 @@ import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
@@ -25,8 +25,8 @@ import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.cluster.CompareStates;
 import io.serviceregistry.node.core.cluster.DigestReport;
@@ -47,12 +47,12 @@ import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.kernel.ClientSession;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.permission.AccessRule;
@@ -103,10 +103,10 @@ final class RandomValues {
             case 1 -> renew();
             case 2 -> update();
             case 3 -> new DeregisterInstance(key(), number());
-            case 4 -> new ExpireLeases(number(), list(9, () -> new LeaseRef(number(), number())));
+            case 4 -> new ExpireLeases(number(), list(9, () -> new LeaseExpiryCandidate(number(), number())));
             case 5 -> new BeginTerm(number());
             case 6 -> new AdoptSettings(settings());
-            case 7 -> new SetOverride(scope(), pick(DeclaredStatus.values()), text(), text(), number());
+            case 7 -> new SetOverride(scope(), pick(DeclaredInstanceStatus.values()), text(), text(), number());
             case 8 -> new ClearOverride(scope());
             case 9 -> new ReleaseHold(service());
             case 10 -> new EndDue(number());
@@ -157,7 +157,7 @@ final class RandomValues {
                 key(),
                 number(),
                 number(),
-                orNull(() -> pick(DeclaredStatus.values())),
+                orNull(() -> pick(DeclaredInstanceStatus.values())),
                 orNull(this::metadata),
                 orNull(() -> list(3, this::check)),
                 smallNumber(),
@@ -172,7 +172,7 @@ final class RandomValues {
                 list(4, this::text),
                 text(),
                 smallNumber(),
-                pick(DeclaredStatus.values()),
+                pick(DeclaredInstanceStatus.values()),
                 list(3, this::check),
                 number() & Long.MAX_VALUE,
                 random.nextBoolean() ? InstanceSpec.NEVER_REMOVE : number() & Long.MAX_VALUE,
@@ -214,19 +214,19 @@ final class RandomValues {
     }
 
     StatusOverride override() {
-        return new StatusOverride(scope(), pick(DeclaredStatus.values()), text(), text(), number());
+        return new StatusOverride(scope(), pick(DeclaredInstanceStatus.values()), text(), text(), number());
     }
 
-    RecentExpiry expiry() {
-        return new RecentExpiry(number(), service(), number(), random.nextBoolean(), text());
+    RecentLeaseExpiry expiry() {
+        return new RecentLeaseExpiry(number(), service(), number(), random.nextBoolean(), text());
     }
 
-    PreservedService preservedService() {
-        return new PreservedService(service(), number(), number());
+    SelfPreservationPeriod preservedService() {
+        return new SelfPreservationPeriod(service(), number(), number());
     }
 
-    ClientSession client() {
-        return new ClientSession(text(), number(), number());
+    DeduplicationSession client() {
+        return new DeduplicationSession(text(), number(), number());
     }
 
     CompletedRequest request() {
@@ -259,8 +259,8 @@ final class RandomValues {
                 smallNumber());
     }
 
-    private InstanceOrigin origin() {
-        return random.nextBoolean() ? InstanceOrigin.NONE : new InstanceOrigin(text(), text());
+    private ProtocolSpecificData origin() {
+        return random.nextBoolean() ? ProtocolSpecificData.NONE : new ProtocolSpecificData(text(), text());
     }
 
     private SortedMap<String, String> metadata() {

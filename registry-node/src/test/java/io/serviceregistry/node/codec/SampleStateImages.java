@@ -2,22 +2,22 @@ package io.serviceregistry.node.codec;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.ZoneKey;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
@@ -28,8 +28,8 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.kernel.ClientSession;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
@@ -64,7 +64,7 @@ public final class SampleStateImages {
     public static StateImage small() {
         Contents contents = new Contents(new StateImage.Scalars(
                 3, 99, 1, 1_500, 2, 5_000, 3, 400, ClusterSettings.DEFAULT, FeatureLevel.FIRST, 0));
-        InstanceSpec spec = spec(InstanceKey.of("default", "payments", "i-1"), DeclaredStatus.UP);
+        InstanceSpec spec = spec(InstanceKey.of("default", "payments", "i-1"), DeclaredInstanceStatus.UP);
         contents.put(new Instance(spec, 1, 1, 1, 1_000, 1_000, ChangeReason.REGISTERED, 0, Instance.NOT_EXPIRED));
         contents.leases.put(1L, new Lease(1, spec.key(), 15_000, 16_000, 4));
         return contents.image();
@@ -93,7 +93,8 @@ public final class SampleStateImages {
         ServiceKey payments = new ServiceKey("default", "payments");
         for (ChangeReason reason : ChangeReason.values()) {
             long leaseId = 10 + reason.number();
-            DeclaredStatus status = DeclaredStatus.values()[reason.number() % DeclaredStatus.values().length];
+            DeclaredInstanceStatus status =
+                    DeclaredInstanceStatus.values()[reason.number() % DeclaredInstanceStatus.values().length];
             InstanceSpec spec = spec(new InstanceKey(payments, "i-" + reason.number()), status);
             long expiredAtMillis = reason == ChangeReason.LAPSED ? 86_399_000 : Instance.NOT_EXPIRED;
             contents.put(new Instance(spec, leaseId, 200, 290, 86_000_000, 86_300_000, reason, 2, expiredAtMillis));
@@ -105,23 +106,24 @@ public final class SampleStateImages {
                 .build();
         contents.put(new Instance(plain, 40, 1, 1, 0, 0, ChangeReason.REGISTERED, 0, Instance.NOT_EXPIRED));
         contents.leases.put(40L, new Lease(40, plain.key(), InstanceSpec.NO_TTL, Lease.NO_DEADLINE, 0));
-        for (DeclaredStatus status : DeclaredStatus.values()) {
+        for (DeclaredInstanceStatus status : DeclaredInstanceStatus.values()) {
             InstanceKey key = new InstanceKey(payments, "overridden-" + status.number());
             contents.put(new StatusOverride(OverrideScope.of(key), status, "disk " + status, "ops", 86_500_000));
         }
         if (featureLevel >= FeatureLevel.WIDE_OVERRIDES) {
-            contents.put(
-                    new StatusOverride(OverrideScope.of(payments), DeclaredStatus.DRAINING, "move", "ana", 86_600_000));
+            contents.put(new StatusOverride(
+                    OverrideScope.of(payments), DeclaredInstanceStatus.DRAINING, "move", "ana", 86_600_000));
             OverrideScope zone = OverrideScope.of(new ZoneKey("zürich", "eu-1a"));
-            contents.put(new StatusOverride(zone, DeclaredStatus.DOWN, "power", "bob", 86_700_000));
+            contents.put(new StatusOverride(zone, DeclaredInstanceStatus.DOWN, "power", "bob", 86_700_000));
         }
         boolean detectsPartitions = featureLevel >= FeatureLevel.PARTITION_DETECTION;
         String zone = detectsPartitions ? "eu-1a" : "";
-        contents.expiries.put(14L, new RecentExpiry(14, payments, 86_414_000, false, zone));
-        contents.expiries.put(15L, new RecentExpiry(15, payments, 86_414_500, true, zone));
+        contents.expiries.put(14L, new RecentLeaseExpiry(14, payments, 86_414_000, false, zone));
+        contents.expiries.put(15L, new RecentLeaseExpiry(15, payments, 86_414_500, true, zone));
         contents.preserved.put(
-                payments, new PreservedService(payments, 87_000_000, detectsPartitions ? 4 : PreservedService.ALL));
-        contents.clients.put("client-1", new ClientSession("client-1", 2, 86_900_000));
+                payments,
+                new SelfPreservationPeriod(payments, 87_000_000, detectsPartitions ? 4 : SelfPreservationPeriod.ALL));
+        contents.clients.put("client-1", new DeduplicationSession("client-1", 2, 86_900_000));
         long sequence = 2;
         for (CommandOutcome outcome : outcomes(featureLevel)) {
             CompletedRequest.Key key = new CompletedRequest.Key("client-1", sequence);
@@ -137,7 +139,7 @@ public final class SampleStateImages {
             contents.access = new AccessPolicy(true, 9_000, TreePMap.singleton(grant.principal(), grant));
             contents.history = TreePMap.singleton(
                     5L,
-                    new HistoryRecord(
+                    new ChangeHistoryRecord(
                             5,
                             9_001,
                             1_800_000_000_000L,
@@ -189,7 +191,7 @@ public final class SampleStateImages {
         return contents.image();
     }
 
-    static InstanceSpec spec(InstanceKey key, DeclaredStatus status) {
+    static InstanceSpec spec(InstanceKey key, DeclaredInstanceStatus status) {
         TreeMap<String, String> metadata = new TreeMap<>();
         metadata.put("region", "eu");
         metadata.put("version", "1.4.2");
@@ -228,9 +230,9 @@ public final class SampleStateImages {
                     3);
             checks.add(new HealthCheck(kind.name(), CheckStatus.CRITICAL, "refused", probe, 90_000, 86_200_000));
         }
-        return spec(InstanceKey.of("default", "shop", "i-1"), DeclaredStatus.UP).toBuilder()
+        return spec(InstanceKey.of("default", "shop", "i-1"), DeclaredInstanceStatus.UP).toBuilder()
                 .checks(checks)
-                .origin(new InstanceOrigin("eureka", "{}"))
+                .origin(new ProtocolSpecificData("eureka", "{}"))
                 .build();
     }
 
@@ -259,14 +261,14 @@ public final class SampleStateImages {
         private final TreeMap<ServiceKey, TreeMap<String, Instance>> services = new TreeMap<>();
         private final TreeMap<Long, Lease> leases = new TreeMap<>();
         private final TreeMap<OverrideScope, StatusOverride> overrides = new TreeMap<>();
-        private final TreeMap<Long, RecentExpiry> expiries = new TreeMap<>();
-        private final TreeMap<ServiceKey, PreservedService> preserved = new TreeMap<>();
-        private final TreeMap<String, ClientSession> clients = new TreeMap<>();
+        private final TreeMap<Long, RecentLeaseExpiry> expiries = new TreeMap<>();
+        private final TreeMap<ServiceKey, SelfPreservationPeriod> preserved = new TreeMap<>();
+        private final TreeMap<String, DeduplicationSession> clients = new TreeMap<>();
         private final TreeMap<CompletedRequest.Key, CompletedRequest> requests = new TreeMap<>();
         private final TreeMap<Long, ReplacedLease> replacedLeases = new TreeMap<>();
         private DigestComparison comparison = DigestComparison.NONE;
         private AccessPolicy access = AccessPolicy.INITIAL;
-        private TreePMap<Long, HistoryRecord> history = TreePMap.empty();
+        private TreePMap<Long, ChangeHistoryRecord> history = TreePMap.empty();
 
         Contents(StateImage.Scalars scalars) {
             this.scalars = scalars;

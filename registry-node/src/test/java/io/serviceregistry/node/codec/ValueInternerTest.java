@@ -3,7 +3,7 @@ package io.serviceregistry.node.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -60,7 +60,9 @@ class ValueInternerTest {
         LoggedCommand register = new LoggedCommand(request, 9, new RegisterInstance(copy, Condition.PREVIOUS_LEASE, 5));
         assertThat(interner.intern(register)).isEqualTo(register);
         LoggedCommand update = new LoggedCommand(
-                request, 9, new UpdateInstance(copy.key(), 5, 6, DeclaredStatus.UP, copy.metadata(), copy.checks(), 7));
+                request,
+                9,
+                new UpdateInstance(copy.key(), 5, 6, DeclaredInstanceStatus.UP, copy.metadata(), copy.checks(), 7));
         assertThat(interner.intern(update)).isEqualTo(update);
         assertThat(((UpdateInstance) interner.intern(update).command()).metadata())
                 .isSameAs(first.metadata());

@@ -4,7 +4,7 @@ import static io.serviceregistry.node.config.ConfigFixtures.MINIMAL;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.config.section.ProtocolConfig;
+import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +53,7 @@ class LiteralScalarsTest {
     @Test
     void valuesThatAreValidOnlyAsConvertedStillLoad() {
         NodeConfig config = parse(MINIMAL + "dns: {enabled: 01, port: 0x35}\nstorm: {percent: 0144}\ntls: {mode: no}");
-        assertThat(config.dns().protocol()).isEqualTo(new ProtocolConfig("dns", true, 53, "default"));
+        assertThat(config.dns().protocol()).isEqualTo(new CompatApiConfig("dns", true, 53, "default"));
         assertThat(config.storm().percent()).isEqualTo(100);
         assertThat(config.tls().mode()).isEqualTo(NodeTlsMode.OFF);
         assertThat(config.warnings())

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ class DirectoryFilesFuzzTest {
 
         ParserFuzzer.bytes(getClass(), good.getBytes(UTF_8), IOException.class, bytes -> {
             Files.write(root.resolve("membership.properties"), bytes);
-            MembershipFile.open(root, true, new RepairRecorder(root));
+            MembershipFile.open(root, true, new StorageRepairRecorder(root));
         });
     }
 
@@ -48,7 +48,7 @@ class DirectoryFilesFuzzTest {
 
         ParserFuzzer.bytes(getClass(), good.getBytes(UTF_8), IOException.class, bytes -> {
             Files.write(root.resolve("addresses.properties"), bytes);
-            new AddressBookFile(root, Runnable::run, new RepairRecorder(root)).load();
+            new AddressBookFile(root, Runnable::run, new StorageRepairRecorder(root)).load();
         });
     }
 

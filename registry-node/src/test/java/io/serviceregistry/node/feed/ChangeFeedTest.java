@@ -162,7 +162,7 @@ class ChangeFeedTest {
         }
     }
 
-    private final class InstanceCount extends CatalogIndex<Integer> {
+    private final class InstanceCount extends DerivedCatalogIndex<Integer> {
         int builds;
         boolean failing;
 

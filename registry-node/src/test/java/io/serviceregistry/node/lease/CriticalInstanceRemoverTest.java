@@ -5,10 +5,10 @@ import static io.serviceregistry.node.core.catalog.CheckStatus.PASSING;
 import static io.serviceregistry.node.testkit.Fixtures.report;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.RemoveCritical;
@@ -52,8 +52,8 @@ class CriticalInstanceRemoverTest {
         apply(report(I0, "ready", CRITICAL, ""));
         assertRemovedAfter(AFTER_MILLIS);
         assertThat(registry.image().history().lastEntry().getValue())
-                .returns(ChangeReason.EXPIRED, HistoryRecord::reason)
-                .returns("check ready was CRITICAL", HistoryRecord::detail);
+                .returns(ChangeReason.EXPIRED, ChangeHistoryRecord::reason)
+                .returns("check ready was CRITICAL", ChangeHistoryRecord::detail);
     }
 
     @Test

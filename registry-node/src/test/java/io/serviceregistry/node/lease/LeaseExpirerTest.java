@@ -13,7 +13,7 @@ import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.ManualReplicator;
@@ -69,7 +69,7 @@ class LeaseExpirerTest {
         apply(new RenewLeases(new long[] {1}));
         nowMillis = TTL;
 
-        assertThat(due()).containsExactly(new ExpireLeases(1, List.of(new LeaseRef(1, 2))));
+        assertThat(due()).containsExactly(new ExpireLeases(1, List.of(new LeaseExpiryCandidate(1, 2))));
     }
 
     @Test
@@ -247,7 +247,7 @@ class LeaseExpirerTest {
             stepUntil(100 * TTL + hold);
             assertThat(lapsed()).as("held").isEqualTo(6);
 
-            stepUntil(100 * TTL + hold + TimedStateExpirer.POLL_MILLIS);
+            stepUntil(100 * TTL + hold + OverrideAndGrantExpirer.POLL_MILLIS);
             apply(new EndDue(1));
             stepUntil(100 * TTL + hold + LeaseExpirer.PRESERVATION_SLACK_MILLIS + 2 * STEP_MILLIS);
 

@@ -133,7 +133,7 @@ class SelfPreservationSimulation {
         private final RegistryState state = new RegistryState(StateImage.empty());
         private RegistryState restarting = new RegistryState(StateImage.empty());
         private final LeaseExpirer expirer = new LeaseExpirer();
-        private final TimedStateExpirer timedExpirer = new TimedStateExpirer();
+        private final OverrideAndGrantExpirer timedExpirer = new OverrideAndGrantExpirer();
         private final List<Client> clients = new ArrayList<>();
         private Predicate<Client> unreachable = client -> false;
         private long nowMillis = 1_000;

@@ -132,7 +132,7 @@ class ClusterBootstrapTest {
                             random.nextInt(3) == 0
                                     ? MembershipRecord.fresh(incarnation)
                                     : MembershipRecord.restored(incarnation, random.nextInt(4) == 0 ? "88bb" : "77aa"));
-                } else if (disk(disks, id).phase() == NodePhase.NEW) {
+                } else if (disk(disks, id).phase() == NodeMembershipPhase.NEW) {
                     decide(id, disks, random);
                 }
                 assertAllListEachOther(disks, "seed " + seed + ", step " + step);
@@ -155,7 +155,7 @@ class ClusterBootstrapTest {
 
     private static void assertAllListEachOther(Map<String, MembershipRecord> disks, String when) {
         disks.forEach((id, record) -> disks.forEach((other, known) -> {
-            if (record.phase() == NodePhase.FOUNDER && known.phase() == NodePhase.FOUNDER) {
+            if (record.phase() == NodeMembershipPhase.FOUNDER && known.phase() == NodeMembershipPhase.FOUNDER) {
                 assertThat(record.bootstrapNodes()).as(when).containsEntry(other, known.incarnation());
                 assertThat(record.restored()).as(when).isEqualTo(known.restored());
             }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.api.error.NoSuchMemberException;
-import io.serviceregistry.node.membership.ReplacementClient.Pending;
-import io.serviceregistry.node.membership.ReplacementClient.Request;
+import io.serviceregistry.node.membership.DiskReplacementClient.Pending;
+import io.serviceregistry.node.membership.DiskReplacementClient.Request;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRejectedException;
 import io.serviceregistry.node.testkit.ManualClock;
@@ -111,7 +111,7 @@ class MemberReplacementTest {
         cluster.afterNextChange = () -> cluster.terms.put("n2", SimulatedMembers.TERM + 1);
 
         assertThat(cluster.leader("n1").replace("n3")).isCompletedExceptionally();
-        assertThat(cluster.node("n3").phase()).isEqualTo(NodePhase.NEW);
+        assertThat(cluster.node("n3").phase()).isEqualTo(NodeMembershipPhase.NEW);
     }
 
     @Test
@@ -147,7 +147,7 @@ class MemberReplacementTest {
 
     @Test
     void aRequestFromASecondProcessIsRejected() {
-        var response = new ReplacementHandler(cluster.leader("n1"), true).handle(new Request("n3", "second", true));
+        var response = new DiskReplacementHandler(cluster.leader("n1"), true).handle(new Request("n3", "second", true));
 
         assertThat(response).isCompletedWithValue(new Pending("another process runs as n3 at n3:2"));
         assertThat(cluster.steps).isEmpty();
@@ -165,17 +165,18 @@ class MemberReplacementTest {
     }
 
     private String advice(String nodeId, String... responding) {
-        return LostDiskAdvice.of(
+        return LostDiskRecoveryHint.of(
                 cluster.node(nodeId).info(),
                 List.of(responding).stream().map(id -> cluster.node(id).info()).toList());
     }
 
     /** Polls a new replacement requester for a few seconds, as after a restart. Returns the leader's reason for not replacing the node. */
     private String poll(String nodeId, String leaderId, boolean enabled) {
-        ReplacementHandler handler = new ReplacementHandler(cluster.leader(leaderId), enabled);
-        ReplacementClient calls = (target, address, request) ->
+        DiskReplacementHandler handler = new DiskReplacementHandler(cluster.leader(leaderId), enabled);
+        DiskReplacementClient calls = (target, address, request) ->
                 target.equals(leaderId) ? handler.handle(request) : new CompletableFuture<>();
-        var requester = new ReplacementRequester(cluster.configured, cluster.node(nodeId), calls, clock, Runnable::run);
+        var requester =
+                new DiskReplacementRequester(cluster.configured, cluster.node(nodeId), calls, clock, Runnable::run);
         for (int i = 0; i < 3; i++) {
             requester.poll();
             clock.advance(Duration.ofSeconds(1));

@@ -5,8 +5,8 @@ import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.membership.address.AddressBook;
-import io.serviceregistry.node.membership.address.AddressEntry;
-import io.serviceregistry.node.membership.address.AddressStore;
+import io.serviceregistry.node.membership.address.AddressBookEntry;
+import io.serviceregistry.node.membership.address.AddressBookStore;
 import io.serviceregistry.node.replication.ConsensusControl;
 import io.serviceregistry.node.replication.PeerTransport;
 import io.serviceregistry.node.replication.ViewPublisher;
@@ -91,16 +91,16 @@ final class SimulatedMembers implements ConsensusControl, MembershipClient, Peer
     }
 
     MembershipChanger leader(String id) {
-        AddressBook book = new AddressBook(id, new AddressStore() {
+        AddressBook book = new AddressBook(id, new AddressBookStore() {
             @Override
-            public Collection<AddressEntry> load() {
+            public Collection<AddressBookEntry> load() {
                 return configured.members().stream()
-                        .map(member -> new AddressEntry(member.id(), 1, member.addresses()))
+                        .map(member -> new AddressBookEntry(member.id(), 1, member.addresses()))
                         .toList();
             }
 
             @Override
-            public void save(Collection<AddressEntry> entries) {}
+            public void save(Collection<AddressBookEntry> entries) {}
         });
         return new MembershipChanger(
                 new RaftTopology(configured, this::members),

@@ -21,7 +21,7 @@ class MetricHistoryTest {
 
     @BeforeEach
     void bind() {
-        metrics.counter(Metric.CHANGES, () -> registered, "reason", "registered");
+        metrics.counter(MetricDefinition.CHANGES, () -> registered, "reason", "registered");
     }
 
     @AfterEach
@@ -80,7 +80,7 @@ class MetricHistoryTest {
 
     private void record(String operation, int count, Duration latency) {
         for (int i = 0; i < count; i++) {
-            metrics.timer(Metric.REQUEST_TIME, "operation", operation).record(latency);
+            metrics.timer(MetricDefinition.REQUEST_TIME, "operation", operation).record(latency);
         }
     }
 

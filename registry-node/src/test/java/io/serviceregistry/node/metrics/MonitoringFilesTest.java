@@ -58,18 +58,18 @@ class MonitoringFilesTest {
         Set<String> shown = names(Stream.concat(
                         texts(dashboard().findValues("expr")).stream(), texts(alerts().findValues("expr")).stream())
                 .toList());
-        Set<Metric> hidden = new HashSet<>(Set.of(Metric.values()));
+        Set<MetricDefinition> hidden = new HashSet<>(Set.of(MetricDefinition.values()));
         hidden.removeIf(metric -> shown.stream().anyMatch(name -> name.startsWith(metric.exposedName())));
         assertThat(hidden)
                 .as("told apart by other means")
                 .containsExactlyInAnyOrder(
-                        Metric.FEATURE_LEVEL,
-                        Metric.FEATURE_LEVEL_SUPPORTED,
-                        Metric.RAFT_COMMIT_INDEX,
-                        Metric.REVISION,
-                        Metric.COMPARED_INDEX,
-                        Metric.SNAPSHOT_INDEX,
-                        Metric.SNAPSHOT_DURATION);
+                        MetricDefinition.FEATURE_LEVEL,
+                        MetricDefinition.FEATURE_LEVEL_SUPPORTED,
+                        MetricDefinition.RAFT_COMMIT_INDEX,
+                        MetricDefinition.REVISION,
+                        MetricDefinition.COMPARED_INDEX,
+                        MetricDefinition.SNAPSHOT_INDEX,
+                        MetricDefinition.SNAPSHOT_DURATION);
     }
 
     @Test
@@ -150,8 +150,8 @@ class MonitoringFilesTest {
     private static Set<String> exposed() {
         // Prometheus adds "up" itself, and the GC metric exists only after the first collection.
         List<String> names = new ArrayList<>(List.of("up", "jvm_gc_pause_seconds_sum"));
-        for (Metric metric : Metric.values()) {
-            if (metric.kind() == Metric.Kind.TIMER) {
+        for (MetricDefinition metric : MetricDefinition.values()) {
+            if (metric.kind() == MetricDefinition.Kind.TIMER) {
                 Stream.of("_bucket", "_count", "_sum").forEach(end -> names.add(metric.exposedName() + end));
             } else {
                 names.add(metric.exposedName());

@@ -23,7 +23,7 @@ class NodeMetricsTest {
     @Test
     void everyMetricIsInTheDocumentation() throws IOException {
         List<String> page = Files.readAllLines(Path.of("../docs/reference/metrics.md"));
-        assertThat(Metric.values())
+        assertThat(MetricDefinition.values())
                 .allSatisfy(metric -> assertThat(page)
                         .as(metric.exposedName())
                         .anyMatch(line -> line.startsWith("| `" + metric.exposedName() + "` |")));
@@ -32,8 +32,8 @@ class NodeMetricsTest {
     @Test
     void gaugesReportTheirCurrentValue() {
         AtomicLong term = new AtomicLong(3);
-        metrics.gauge(Metric.RAFT_TERM, term::get);
-        metrics.gauge(Metric.RAFT_ROLE, () -> 1, "role", "leader");
+        metrics.gauge(MetricDefinition.RAFT_TERM, term::get);
+        metrics.gauge(MetricDefinition.RAFT_ROLE, () -> 1, "role", "leader");
         assertThat(scrape().sum("registry_raft_term")).isEqualTo(3);
         term.set(4);
         System.gc(); // registered gauges must survive a garbage collection
@@ -46,8 +46,8 @@ class NodeMetricsTest {
     void runsTheActionOnceBeforeEachScrape() {
         AtomicLong scrapes = new AtomicLong();
         metrics.beforeEachScrape(scrapes::incrementAndGet);
-        metrics.gauge(Metric.RAFT_TERM, scrapes::get);
-        metrics.gauge(Metric.REVISION, scrapes::get);
+        metrics.gauge(MetricDefinition.RAFT_TERM, scrapes::get);
+        metrics.gauge(MetricDefinition.REVISION, scrapes::get);
         assertThat(scrape().sum("registry_raft_term")).isEqualTo(1);
         assertThat(scrape().sum("registry_state_revision")).isEqualTo(2);
     }
@@ -66,7 +66,7 @@ class NodeMetricsTest {
 
     @Test
     void rejectsAMetricOfTheWrongKind() {
-        assertThatThrownBy(() -> metrics.counter(Metric.RAFT_TERM, () -> 1))
+        assertThatThrownBy(() -> metrics.counter(MetricDefinition.RAFT_TERM, () -> 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("RAFT_TERM is a GAUGE");
     }

@@ -12,7 +12,7 @@ import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.core.state.StateImage;
-import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.testkit.NodeTlsFiles;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
@@ -98,7 +98,7 @@ class OldClusterTest {
         NodeTls ofNew = NodeTlsFiles.issued(directory, authority, "new", "n1").open(restored, new SystemClock());
         PeerServer member = new PeerServer(
                 "n1",
-                new PortListener(
+                new ListenerSettings(
                         "peer",
                         new InetSocketAddress("127.0.0.1", 0),
                         ofOld,

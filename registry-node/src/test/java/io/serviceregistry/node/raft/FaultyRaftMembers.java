@@ -5,7 +5,7 @@ import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.ExpireLeases;
-import io.serviceregistry.node.raft.storage.AcknowledgedIndexMark;
+import io.serviceregistry.node.raft.storage.AcknowledgedIndexFile;
 import io.serviceregistry.node.raft.storage.RaftPaths;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.ViewPublisher;
@@ -53,7 +53,7 @@ public final class FaultyRaftMembers {
     public static RatisNode withDelayedFsync(RaftSettings settings, RaftDependencies deps) throws IOException {
         RaftProperties properties = RatisProperties.of(settings);
         Files.deleteIfExists(RaftPaths.lowWaterFile(settings.storageDir()));
-        Files.deleteIfExists(AcknowledgedIndexMark.file(settings.storageDir()));
+        Files.deleteIfExists(AcknowledgedIndexFile.file(settings.storageDir()));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, true);
         RatisNode member = member(settings, deps, properties, LogEntryTransformer.IDENTITY);
         delayFsyncs(member.division());

@@ -2,7 +2,7 @@ package io.serviceregistry.node.raft;
 
 import io.serviceregistry.node.raft.storage.RaftPaths;
 import io.serviceregistry.node.raft.transport.MemberResolverProvider;
-import io.serviceregistry.node.raft.workaround.NodeRpcType;
+import io.serviceregistry.node.raft.workaround.PatchedRatisRpcType;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class InvalidLogEntryWriter {
                 .setGroup(RaftGroup.valueOf(group, self))
                 .setStateMachine(new BaseStateMachine())
                 .setProperties(RatisProperties.of(settings))
-                .setParameters(NodeRpcType.parameters(
+                .setParameters(PatchedRatisRpcType.parameters(
                         new MemberResolverProvider(member -> Optional.empty()),
                         PlaintextFixtures.TLS,
                         new SystemClock(),

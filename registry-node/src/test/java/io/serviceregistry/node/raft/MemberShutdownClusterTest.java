@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.raft.storage.LogLowWaterMark;
-import io.serviceregistry.node.raft.storage.LowWaterMarkUpdater;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile;
+import io.serviceregistry.node.raft.storage.DurableLogIndexUpdater;
 import io.serviceregistry.node.raft.storage.RaftPaths;
 import io.serviceregistry.node.raft.storage.TermAndVoteFile;
 import io.serviceregistry.node.raft.storage.TestSnapshots;
@@ -56,12 +56,12 @@ class MemberShutdownClusterTest {
 
     @Test
     void aWriteInterruptedByShutdownIsNotADiskFailure() throws IOException {
-        LogLowWaterMark lowWater = LogLowWaterMark.open(directory.resolve("mark"));
+        DurableLogIndexFile lowWater = DurableLogIndexFile.open(directory.resolve("mark"));
         RecordingFaultHandler faults = new RecordingFaultHandler();
         try (TestRaftMember n1 = new TestRaftMember(settings, List.of())) {
             await().atMost(Duration.ofSeconds(30)).until(n1::isReadyLeader);
             Thread.currentThread().interrupt();
-            new LowWaterMarkUpdater(lowWater, n1.node().division(), faults).run();
+            new DurableLogIndexUpdater(lowWater, n1.node().division(), faults).run();
             assertThat(Thread.interrupted()).as("the thread learns of the stop").isTrue();
         }
         assertThat(faults.faults()).isEmpty();

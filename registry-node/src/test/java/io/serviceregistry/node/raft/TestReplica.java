@@ -11,7 +11,7 @@ import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.replication.read.CoalescedReadBarrier;
 import io.serviceregistry.node.replication.read.ReadBarrier;
 import io.serviceregistry.node.replication.read.ReadIndexHandler;
-import io.serviceregistry.node.replication.write.WriteConfig;
+import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.replication.write.WritePath;
 import io.serviceregistry.node.replication.write.WriteQueueLimits;
 import io.serviceregistry.node.time.Clock;
@@ -40,7 +40,7 @@ final class TestReplica implements AutoCloseable {
                 peers,
                 member.views(),
                 List.of(),
-                WriteConfig.of(Duration.ofMillis(50), WriteQueueLimits.DEFAULT, ClusterSettings.DEFAULT),
+                WriteBatchConfig.of(Duration.ofMillis(50), WriteQueueLimits.DEFAULT, ClusterSettings.DEFAULT),
                 clock,
                 member.timer(),
                 member.background(),

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.sim;
 
 import io.serviceregistry.node.core.common.ClusterSettings;
-import io.serviceregistry.node.replication.write.WriteConfig;
+import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.replication.write.WriteQueueLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ final class SimCluster {
     private final SimLeadershipTracker leadership;
     private final SimInvariantChecker checker;
     private final SimBug bug;
-    private final WriteConfig writeConfig;
+    private final WriteBatchConfig writeConfig;
     private final List<SimNode> nodes = new ArrayList<>();
     private final List<SimLeaseClient> clients = new ArrayList<>();
     private final boolean oneFaultAtATime;
@@ -48,7 +48,7 @@ final class SimCluster {
                 NO_SELF_PRESERVATION,
                 standard.massExpiryMinLeases(),
                 standard.maxPreservationMillis());
-        this.writeConfig = WriteConfig.of(TICK, WriteQueueLimits.DEFAULT, settings);
+        this.writeConfig = WriteBatchConfig.of(TICK, WriteQueueLimits.DEFAULT, settings);
         int size = world.oneIn(3) ? 5 : 3;
         for (int i = 1; i <= size; i++) {
             nodes.add(new SimNode(this, "n" + i));
@@ -150,7 +150,7 @@ final class SimCluster {
         return bug;
     }
 
-    WriteConfig writeConfig() {
+    WriteBatchConfig writeConfig() {
         return writeConfig;
     }
 

@@ -148,12 +148,12 @@ class ReconcilerPropertyTest {
         }
 
         @Override
-        public Inventory<Integer, Instance> source() throws IOException {
+        public SyncInventory<Integer, Instance> source() throws IOException {
             return read(from);
         }
 
         @Override
-        public Inventory<Integer, Instance> target() throws IOException {
+        public SyncInventory<Integer, Instance> target() throws IOException {
             return read(to);
         }
 
@@ -196,12 +196,12 @@ class ReconcilerPropertyTest {
             return from.hasMarker;
         }
 
-        private Inventory<Integer, Instance> read(Side side) throws IOException {
+        private SyncInventory<Integer, Instance> read(Side side) throws IOException {
             failRandomly();
             int unread = fault(3) ? random.nextInt(1 << KEYS) : 0;
             Predicate<Integer> isUnread = key -> (unread >> key & 1) != 0;
             Stream<Instance> returned = side.catalog.values().stream().filter(each -> !isUnread.test(each.key()));
-            return Inventory.of(returned, Instance::key, Instance::copy, unread == 0 ? null : isUnread);
+            return SyncInventory.of(returned, Instance::key, Instance::copy, unread == 0 ? null : isUnread);
         }
 
         private boolean accepts(int key, BiConsumer<Integer, String> rejected) throws IOException {

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.testkit;
 
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -128,7 +128,7 @@ public final class Fixtures {
     }
 
     /** Returns an update that changes only the status. */
-    public static UpdateInstance updateStatus(String path, long leaseId, DeclaredStatus status) {
+    public static UpdateInstance updateStatus(String path, long leaseId, DeclaredInstanceStatus status) {
         return new UpdateInstance(
                 key(path), leaseId, UpdateInstance.ANY, status, null, null, UpdateInstance.KEEP_WEIGHT);
     }
@@ -162,12 +162,12 @@ public final class Fixtures {
     }
 
     /** Returns a command that sets a permanent status override on an instance. */
-    public static SetOverride override(String path, DeclaredStatus status) {
+    public static SetOverride override(String path, DeclaredInstanceStatus status) {
         return override(path, status, 0);
     }
 
     /** Returns a command that sets a permanent status override on a scope. */
-    public static SetOverride override(OverrideScope scope, DeclaredStatus status) {
+    public static SetOverride override(OverrideScope scope, DeclaredInstanceStatus status) {
         return new SetOverride(scope, status, "maintenance", "operator", 0);
     }
 
@@ -177,7 +177,7 @@ public final class Fixtures {
     }
 
     /** Returns a command that sets a status override that expires after the given time, or never if that is 0. */
-    public static SetOverride override(String path, DeclaredStatus status, long expiresAfterMillis) {
+    public static SetOverride override(String path, DeclaredInstanceStatus status, long expiresAfterMillis) {
         return new SetOverride(OverrideScope.of(key(path)), status, "maintenance", "operator", expiresAfterMillis);
     }
 }

@@ -1,14 +1,14 @@
 package io.serviceregistry.node.testkit;
 
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
@@ -34,7 +34,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public final class RandomLog {
     private final SplittableRandom random;
     private final List<LoggedCommand> sent = new ArrayList<>();
     private final long[] sequences = new long[CLIENTS];
-    private final List<LeaseRef> seenBefore = new ArrayList<>();
+    private final List<LeaseExpiryCandidate> seenBefore = new ArrayList<>();
     private final boolean extreme;
     private final boolean newest;
     private long term = 1;
@@ -111,7 +111,7 @@ public final class RandomLog {
         }
         for (Lease lease : image.leases().values()) {
             if (oneIn(4)) {
-                seenBefore.add(new LeaseRef(lease.id(), lease.renewals()));
+                seenBefore.add(new LeaseExpiryCandidate(lease.id(), lease.renewals()));
             }
         }
         return new LogEntry(
@@ -207,7 +207,7 @@ public final class RandomLog {
             case 12, 13:
                 return new SetOverride(
                         scope(),
-                        oneOf(List.of(DeclaredStatus.values())),
+                        oneOf(List.of(DeclaredInstanceStatus.values())),
                         "why",
                         "who",
                         oneIn(2) ? 0 : number(1 + random.nextLong(4_000)));
@@ -236,7 +236,8 @@ public final class RandomLog {
      */
     private Command healthCheckCommand(StateImage image) {
         InstanceKey key = Fixtures.key("a/i-" + random.nextInt(2));
-        InstanceOrigin origin = oneIn(2) ? InstanceOrigin.NONE : new InstanceOrigin("door", "" + random.nextInt(2));
+        ProtocolSpecificData origin =
+                oneIn(2) ? ProtocolSpecificData.NONE : new ProtocolSpecificData("door", "" + random.nextInt(2));
         long leaseId = oneIn(6) ? leaseId(image) : UpdateInstance.ANY;
         List<HealthCheck> checks =
                 oneIn(2) ? List.of(richCheck("disk")) : List.of(richCheck("port"), richCheck("disk"));
@@ -260,7 +261,8 @@ public final class RandomLog {
             case 3 -> registerAtRevision(image);
             default ->
                 new RemoveCritical(
-                        proposerTerm(), seen(image).stream().map(LeaseRef::id).toList());
+                        proposerTerm(),
+                        seen(image).stream().map(LeaseExpiryCandidate::id).toList());
         };
     }
 
@@ -318,16 +320,16 @@ public final class RandomLog {
     }
 
     /** Returns the leases for an expiry command: mostly current references, and some stale ones. */
-    private List<LeaseRef> seen(StateImage image) {
-        List<LeaseRef> seen = new ArrayList<>();
+    private List<LeaseExpiryCandidate> seen(StateImage image) {
+        List<LeaseExpiryCandidate> seen = new ArrayList<>();
         for (Lease lease : image.leases().values()) {
             if (!oneIn(4)) {
-                seen.add(new LeaseRef(lease.id(), lease.renewals()));
+                seen.add(new LeaseExpiryCandidate(lease.id(), lease.renewals()));
             }
         }
         for (int i = random.nextInt(4); i > 0 && !seenBefore.isEmpty(); i--) {
-            LeaseRef before = oneOf(seenBefore);
-            seen.add(new LeaseRef(number(before.id()), number(before.renewals())));
+            LeaseExpiryCandidate before = oneOf(seenBefore);
+            seen.add(new LeaseExpiryCandidate(number(before.id()), number(before.renewals())));
         }
         return seen;
     }
@@ -338,7 +340,7 @@ public final class RandomLog {
                 key(),
                 oneIn(2) ? UpdateInstance.ANY : leaseId(image),
                 revision,
-                oneIn(2) ? null : oneOf(List.of(DeclaredStatus.values())),
+                oneIn(2) ? null : oneOf(List.of(DeclaredInstanceStatus.values())),
                 oneIn(2) ? null : Fixtures.metadata("version", "" + random.nextInt(3)),
                 oneIn(2) ? null : checks(),
                 random.nextInt(3));
@@ -351,7 +353,7 @@ public final class RandomLog {
                 .tags(List.of("blue"))
                 .zone(zone())
                 .weight(1 + random.nextInt(3))
-                .status(oneIn(3) ? oneOf(List.of(DeclaredStatus.values())) : DeclaredStatus.UP)
+                .status(oneIn(3) ? oneOf(List.of(DeclaredInstanceStatus.values())) : DeclaredInstanceStatus.UP)
                 .checks(checks())
                 .ttlMillis(oneIn(10) ? InstanceSpec.NO_TTL : Math.max(0, number(1_000 + 500 * random.nextInt(8))))
                 .removeAfterMillis(Math.max(-1, number(oneOf(List.of(0L, InstanceSpec.NEVER_REMOVE, 2_000L, 6_000L)))))

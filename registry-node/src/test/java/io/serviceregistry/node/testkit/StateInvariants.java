@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.kernel.ClientSession;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.state.RegistryState;
@@ -94,7 +94,7 @@ public final class StateInvariants {
     private void checkChecks(Instance instance) {
         InstanceSpec spec = instance.spec();
         if (image.featureLevel() < FeatureLevel.PROBES) {
-            assertThat(spec.origin().equals(InstanceOrigin.NONE)
+            assertThat(spec.origin().equals(ProtocolSpecificData.NONE)
                             && spec.checks().stream().allMatch(HealthCheck::isBasic))
                     .as("%s as nodes without that level write it", spec)
                     .isTrue();
@@ -136,9 +136,9 @@ public final class StateInvariants {
     }
 
     private void checkSelfPreservation() {
-        checkKeys(image.expiries(), RecentExpiry::leaseId);
-        checkKeys(image.preserved(), PreservedService::service);
-        for (RecentExpiry lapse : image.expiries().values()) {
+        checkKeys(image.expiries(), RecentLeaseExpiry::leaseId);
+        checkKeys(image.preserved(), SelfPreservationPeriod::service);
+        for (RecentLeaseExpiry lapse : image.expiries().values()) {
             Lease lease = image.leases().get(lapse.leaseId());
             assertThat(lease == null)
                     .as("a lapse without its lease is marked as removed: %s", lapse)
@@ -154,11 +154,11 @@ public final class StateInvariants {
                     .allMatch(lapse -> lapse.zone().isEmpty());
             assertThat(image.preserved().values())
                     .as("holds as nodes without that level write them")
-                    .allMatch(hold -> hold.minLive() == PreservedService.ALL);
+                    .allMatch(hold -> hold.minLive() == SelfPreservationPeriod.ALL);
         }
-        for (PreservedService hold : image.preserved().values()) {
+        for (SelfPreservationPeriod hold : image.preserved().values()) {
             Service held = require(image.services().get(hold.service()), hold);
-            assertThat(hold.minLive() == PreservedService.ALL
+            assertThat(hold.minLive() == SelfPreservationPeriod.ALL
                             || held.instances().size() - held.lapsed() < hold.minLive())
                     .as("fewer are alive than %s waits for", hold)
                     .isTrue();
@@ -175,7 +175,7 @@ public final class StateInvariants {
     }
 
     private void checkRequests() {
-        checkKeys(image.clients(), ClientSession::id);
+        checkKeys(image.clients(), DeduplicationSession::id);
         checkKeys(image.requests(), CompletedRequest::key);
         for (CompletedRequest request : image.requests().values()) {
             assertThat(image.clients()).containsKey(request.key().clientId());
@@ -183,7 +183,7 @@ public final class StateInvariants {
             assertThat(request.result().position().logIndex()).isLessThanOrEqualTo(image.logIndex());
             assertThat(request.result().position().timeMillis()).isLessThanOrEqualTo(image.timeMillis());
         }
-        for (ClientSession client : image.clients().values()) {
+        for (DeduplicationSession client : image.clients().values()) {
             assertThat(client.cleanupAtMillis())
                     .as("time to look at %s", client)
                     .isGreaterThan(image.timeMillis());

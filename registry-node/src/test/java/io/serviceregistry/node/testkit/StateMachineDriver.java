@@ -19,7 +19,7 @@ import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import io.serviceregistry.node.core.state.StateImage;
@@ -133,20 +133,20 @@ public final class StateMachineDriver {
     // Actions of clients and of the leader.
 
     /** Registers the named instance, asserts success, and returns its lease. */
-    public LeaseRef register(String path) {
+    public LeaseExpiryCandidate register(String path) {
         return register(Fixtures.register(path));
     }
 
     /** Applies a registration, asserts success, and returns its lease. */
-    public LeaseRef register(RegisterInstance command) {
+    public LeaseExpiryCandidate register(RegisterInstance command) {
         CommandOutcome outcome = apply(command);
         assertThat(outcome).isInstanceOf(CommandOutcome.Registered.class);
-        return new LeaseRef(((CommandOutcome.Registered) outcome).leaseId(), 0);
+        return new LeaseExpiryCandidate(((CommandOutcome.Registered) outcome).leaseId(), 0);
     }
 
     /** Registers "service/i-0", "service/i-1" and so on. */
-    public List<LeaseRef> registerMany(String service, int count, long ttlMillis, long removeAfterMillis) {
-        List<LeaseRef> refs = new ArrayList<>();
+    public List<LeaseExpiryCandidate> registerMany(String service, int count, long ttlMillis, long removeAfterMillis) {
+        List<LeaseExpiryCandidate> refs = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             refs.add(register(Fixtures.register(Fixtures.spec(service + "/i-" + i, ttlMillis, removeAfterMillis))));
         }
@@ -154,25 +154,26 @@ public final class StateMachineDriver {
     }
 
     /** Renews the given leases and returns the outcome. */
-    public CommandOutcome.Renewed renew(LeaseRef... leases) {
-        long[] ids = List.of(leases).stream().mapToLong(LeaseRef::id).toArray();
+    public CommandOutcome.Renewed renew(LeaseExpiryCandidate... leases) {
+        long[] ids =
+                List.of(leases).stream().mapToLong(LeaseExpiryCandidate::id).toArray();
         return (CommandOutcome.Renewed) apply(Fixtures.renew(ids));
     }
 
     /** Applies the leader's expiry command for these leases, with the renewal counts that it observed. */
-    public void expire(LeaseRef... seen) {
+    public void expire(LeaseExpiryCandidate... seen) {
         expire(List.of(seen));
     }
 
     /** Applies the leader's expiry command for these leases, with the renewal counts that it observed. */
-    public void expire(List<LeaseRef> seen) {
+    public void expire(List<LeaseExpiryCandidate> seen) {
         apply(new ExpireLeases(term, seen));
     }
 
     /** Applies an expiry command for all leases. The state machine expires only those that are due. */
     public void expireAll() {
-        List<LeaseRef> seen = state.image().leases().values().stream()
-                .map(lease -> new LeaseRef(lease.id(), lease.renewals()))
+        List<LeaseExpiryCandidate> seen = state.image().leases().values().stream()
+                .map(lease -> new LeaseExpiryCandidate(lease.id(), lease.renewals()))
                 .toList();
         expire(seen);
     }
@@ -200,13 +201,13 @@ public final class StateMachineDriver {
     }
 
     /** Returns a reference to the lease with its current renewal count. */
-    public LeaseRef seen(LeaseRef lease) {
+    public LeaseExpiryCandidate seen(LeaseExpiryCandidate lease) {
         Lease now = lease(lease);
-        return new LeaseRef(now.id(), now.renewals());
+        return new LeaseExpiryCandidate(now.id(), now.renewals());
     }
 
     /** Returns the referenced lease, which must exist. */
-    public Lease lease(LeaseRef lease) {
+    public Lease lease(LeaseExpiryCandidate lease) {
         return view().findLease(lease.id()).orElseThrow();
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
@@ -184,7 +184,7 @@ class WatchHubTest {
         watch();
         long before = view().image().revision();
 
-        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), DeclaredStatus.DRAINING));
+        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), DeclaredInstanceStatus.DRAINING));
 
         List<Changes> parts = sent(Changes.class);
         assertThat(parts)
@@ -215,7 +215,7 @@ class WatchHubTest {
         sink.capacity = sink.sent.size() + 1;
         evaluations.set(0);
 
-        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), DeclaredStatus.DRAINING));
+        change(Fixtures.override(OverrideScope.of(Fixtures.service("payments")), DeclaredInstanceStatus.DRAINING));
 
         assertThat(sent(Changes.class)).hasSize(1);
         assertThat(evaluations).as("instances looked at, before and after").hasValueLessThan(10);

@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.benchmark.compare;
 
-import static io.serviceregistry.bench.benchmark.compare.WorkloadFactory.MANY_CALLERS;
+import static io.serviceregistry.bench.benchmark.compare.LoadWorkloadFactory.MANY_CALLERS;
 import static java.util.concurrent.CompletableFuture.delayedExecutor;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.report.PairedComparison;
 import java.util.ArrayList;
@@ -25,15 +25,15 @@ final class ColdStartBenchmarks {
 
     private ColdStartBenchmarks() {}
 
-    private record Start(double readySeconds, LoadSeries.Run registrations) {}
+    private record Start(double readySeconds, RepeatedLoadRuns.Run registrations) {}
 
     /** Runs the startup benchmark ({@link ComparisonBenchmark#STARTUP}), with only one cluster running at a time. */
-    static List<PairedComparison> startup(Testbed testbed) {
+    static List<PairedComparison> startup(BenchmarkClusterFactory testbed) {
         String name = ThroughputBenchmarks.registrationsRow(MANY_CALLERS) + ", first " + FIRST_SECONDS + " s";
         List<Start> registry = new ArrayList<>();
         List<Start> peer = new ArrayList<>();
         for (int round = 0; round < testbed.plan().rounds(); round++) {
-            ClusterPair pair = testbed.newPair();
+            RegistryAndEtcdClusters pair = testbed.newPair();
             registry.add(start(testbed, pair.registry(), name));
             peer.add(start(testbed, pair.peer(), name));
         }
@@ -43,16 +43,17 @@ final class ColdStartBenchmarks {
                 "s",
                 registry.stream().map(Start::readySeconds).toList(),
                 peer.stream().map(Start::readySeconds).toList()));
-        rows.addAll(LoadSeries.compare(
+        rows.addAll(RepeatedLoadRuns.compare(
                 name,
                 registry.stream().map(Start::registrations).toList(),
                 peer.stream().map(Start::registrations).toList()));
         return rows;
     }
 
-    private static Start start(Testbed testbed, GrpcCluster contender, String name) {
+    private static Start start(BenchmarkClusterFactory testbed, BenchmarkedGrpcCluster contender, String name) {
         try (contender;
-                WorkloadFactory driver = new WorkloadFactory(testbed, contender, new InstanceNames("service"))) {
+                LoadWorkloadFactory driver =
+                        new LoadWorkloadFactory(testbed, contender, new InstanceNameGenerator("service"))) {
             double seconds = contender.startAll();
             testbed.print("  %s: ready in %.2f s".formatted(contender.name(), seconds));
             return new Start(
@@ -61,13 +62,13 @@ final class ColdStartBenchmarks {
     }
 
     /** Runs the idle benchmark ({@link ComparisonBenchmark#IDLE}). The clusters start one after another and are then sampled concurrently. */
-    static List<PairedComparison> idle(Testbed testbed) {
-        List<ClusterPair> pairs = Stream.generate(testbed::newPair)
+    static List<PairedComparison> idle(BenchmarkClusterFactory testbed) {
+        List<RegistryAndEtcdClusters> pairs = Stream.generate(testbed::newPair)
                 .limit(Math.min(MAX_IDLE_PAIRS, testbed.plan().rounds()))
                 .toList();
         List<CompletableFuture<Double>> registry = new ArrayList<>();
         List<CompletableFuture<Double>> peer = new ArrayList<>();
-        for (ClusterPair pair : pairs) {
+        for (RegistryAndEtcdClusters pair : pairs) {
             registry.add(startAndObserve(pair.registry()));
             peer.add(startAndObserve(pair.peer()));
         }
@@ -80,7 +81,7 @@ final class ColdStartBenchmarks {
     }
 
     /** Starts a cluster, and returns the mean CPU usage of its nodes in the idle period, in percent of a core. */
-    private static CompletableFuture<Double> startAndObserve(GrpcCluster contender) {
+    private static CompletableFuture<Double> startAndObserve(BenchmarkedGrpcCluster contender) {
         CompletableFuture<Long> from =
                 CompletableFuture.supplyAsync(contender::cpuMicros, delayedExecutor(IDLE_FROM_SECONDS, SECONDS));
         CompletableFuture<Long> until =

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
-import io.serviceregistry.bench.cluster.DirectoryTree;
+import io.serviceregistry.bench.cluster.DirectoryDeleter;
 import io.serviceregistry.bench.report.JsonResults;
 import io.serviceregistry.bench.report.PairedComparison;
 import io.serviceregistry.bench.report.RunEnvironment;
@@ -96,10 +96,10 @@ public final class CompareCommand extends BenchmarkCommand {
 
     @Override
     public Integer call() {
-        ComparePlan plan = plan();
+        ComparisonSettings plan = plan();
         Path nodeLauncher = launcher();
-        Testbed.Programs programs =
-                new Testbed.Programs(checkout, command(nodeLauncher), etcd.toAbsolutePath(), consul.toAbsolutePath());
+        BenchmarkClusterFactory.Programs programs = new BenchmarkClusterFactory.Programs(
+                checkout, command(nodeLauncher), etcd.toAbsolutePath(), consul.toAbsolutePath());
         boolean needsEtcd = measures.stream().anyMatch(measure -> measure != ComparisonBenchmark.CONSUL);
         require(
                 !needsEtcd || Files.isExecutable(etcd),
@@ -120,7 +120,7 @@ public final class CompareCommand extends BenchmarkCommand {
                 describe(programs, plan, runDirectory(), selected.contains(ComparisonBenchmark.CONSUL));
         warnings.forEach(this::println);
 
-        Map<String, Function<Testbed, List<PairedComparison>>> steps = new LinkedHashMap<>();
+        Map<String, Function<BenchmarkClusterFactory, List<PairedComparison>>> steps = new LinkedHashMap<>();
         if (needsEtcd && plan.firstWarmUpSeconds() > 0) {
             steps.put("generator-warm-up", ThroughputBenchmarks::warmUpGenerator);
         }
@@ -132,7 +132,7 @@ public final class CompareCommand extends BenchmarkCommand {
             println(step.getKey());
             long startNanos = System.nanoTime();
             Path data = runDirectory().resolve(step.getKey());
-            try (Testbed testbed = new Testbed(data, programs, plan, this::println)) {
+            try (BenchmarkClusterFactory testbed = new BenchmarkClusterFactory(data, programs, plan, this::println)) {
                 comparisons.addAll(step.getValue().apply(testbed));
             } catch (RuntimeException e) {
                 // Each benchmark has its own clusters, so the results of the others are still valid.
@@ -142,7 +142,7 @@ public final class CompareCommand extends BenchmarkCommand {
                 continue;
             }
             if (!keep) {
-                DirectoryTree.delete(data);
+                DirectoryDeleter.delete(data);
             }
             println("%s took %.0f s%n".formatted(step.getKey(), (System.nanoTime() - startNanos) / 1e9));
             results.put(
@@ -188,7 +188,8 @@ public final class CompareCommand extends BenchmarkCommand {
     }
 
     /** Prints the environment, versions and parameters of the run, and returns them for the JSON file. */
-    private Map<String, Object> describe(Testbed.Programs programs, ComparePlan plan, Path data, boolean withConsul) {
+    private Map<String, Object> describe(
+            BenchmarkClusterFactory.Programs programs, ComparisonSettings plan, Path data, boolean withConsul) {
         RunEnvironment environment = environment();
         String etcdVersion = RunEnvironment.firstLine(List.of(etcd.toString(), "--version"));
         String consulVersion = withConsul ? RunEnvironment.firstLine(List.of(consul.toString(), "version")) : "";
@@ -209,9 +210,9 @@ public final class CompareCommand extends BenchmarkCommand {
         return results;
     }
 
-    private ComparePlan plan() {
-        ComparePlan base = quick ? ComparePlan.quick(seed) : ComparePlan.full(seed);
-        return new ComparePlan(
+    private ComparisonSettings plan() {
+        ComparisonSettings base = quick ? ComparisonSettings.quick(seed) : ComparisonSettings.full(seed);
+        return new ComparisonSettings(
                 rounds == null ? base.rounds() : rounds,
                 warmUp == null ? base.firstWarmUpSeconds() : warmUp,
                 base.warmUpSeconds(),

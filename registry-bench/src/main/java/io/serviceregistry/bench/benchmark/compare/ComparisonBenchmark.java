@@ -23,13 +23,13 @@ enum ComparisonBenchmark {
     /** Measures registrations, consistent lookups and stale lookups, compared with three Consul servers. */
     CONSUL(ConsulBenchmark::run);
 
-    private final Function<Testbed, List<PairedComparison>> run;
+    private final Function<BenchmarkClusterFactory, List<PairedComparison>> run;
 
-    ComparisonBenchmark(Function<Testbed, List<PairedComparison>> run) {
+    ComparisonBenchmark(Function<BenchmarkClusterFactory, List<PairedComparison>> run) {
         this.run = run;
     }
 
-    List<PairedComparison> run(Testbed testbed) {
+    List<PairedComparison> run(BenchmarkClusterFactory testbed) {
         return run.apply(testbed);
     }
 }

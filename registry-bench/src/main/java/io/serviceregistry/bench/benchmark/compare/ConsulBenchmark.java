@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.benchmark.compare;
 
-import static io.serviceregistry.bench.benchmark.compare.WorkloadFactory.MANY_CALLERS;
+import static io.serviceregistry.bench.benchmark.compare.LoadWorkloadFactory.MANY_CALLERS;
 
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.report.PairedComparison;
 import java.util.ArrayList;
@@ -13,21 +13,22 @@ import java.util.function.BiFunction;
  * Compares the registry with Consul ({@link ComparisonBenchmark#CONSUL}). Sends the same HTTP requests to Consul and to the registry's Consul API, and
  * the equivalent calls to the registry's gRPC API.
  */
-record ConsulBenchmark(ComparePlan plan, WorkloadFactory http, WorkloadFactory grpc, WorkloadFactory consul) {
+record ConsulBenchmark(
+        ComparisonSettings plan, LoadWorkloadFactory http, LoadWorkloadFactory grpc, LoadWorkloadFactory consul) {
     static final String SETTINGS = "\nconsul: {enabled: true}\n";
 
-    static List<PairedComparison> run(Testbed testbed) {
+    static List<PairedComparison> run(BenchmarkClusterFactory testbed) {
         ConsulApiCluster servers = testbed.startConsul();
         LaunchedRegistryCluster registry = testbed.newRegistry(SETTINGS);
         registry.startAll();
         servers.awaitReady();
         ConsulApiCluster api = ConsulApiCluster.of(registry);
         api.awaitReady();
-        try (WorkloadFactory http = new WorkloadFactory(testbed, api);
-                WorkloadFactory grpc =
-                        new WorkloadFactory(testbed, registry, new InstanceNames("grpc", WorkloadFactory.INSTANCES));
-                WorkloadFactory consul = new WorkloadFactory(testbed, servers)) {
-            List.of(http, grpc, consul).forEach(WorkloadFactory::populateForLookups);
+        try (LoadWorkloadFactory http = new LoadWorkloadFactory(testbed, api);
+                LoadWorkloadFactory grpc = new LoadWorkloadFactory(
+                        testbed, registry, new InstanceNameGenerator("grpc", LoadWorkloadFactory.INSTANCES));
+                LoadWorkloadFactory consul = new LoadWorkloadFactory(testbed, servers)) {
+            List.of(http, grpc, consul).forEach(LoadWorkloadFactory::populateForLookups);
             ConsulBenchmark loads = new ConsulBenchmark(testbed.plan(), http, grpc, consul);
             List<PairedComparison> rows = new ArrayList<>();
             rows.addAll(
@@ -38,11 +39,12 @@ record ConsulBenchmark(ComparePlan plan, WorkloadFactory http, WorkloadFactory g
         }
     }
 
-    private List<PairedComparison> compare(String name, BiFunction<WorkloadFactory, String, LoadSeries> load) {
-        LoadSeries overHttp = load.apply(http, name + ", Consul API (beside Consul)");
-        LoadSeries peer = load.apply(consul, name);
-        LoadSeries overGrpc = load.apply(grpc, name + ", gRPC (beside Consul)");
-        LoadSeries.warmUpAndMeasure(plan, List.of(overHttp, peer, overGrpc));
+    private List<PairedComparison> compare(
+            String name, BiFunction<LoadWorkloadFactory, String, RepeatedLoadRuns> load) {
+        RepeatedLoadRuns overHttp = load.apply(http, name + ", Consul API (beside Consul)");
+        RepeatedLoadRuns peer = load.apply(consul, name);
+        RepeatedLoadRuns overGrpc = load.apply(grpc, name + ", gRPC (beside Consul)");
+        RepeatedLoadRuns.warmUpAndMeasure(plan, List.of(overHttp, peer, overGrpc));
         List<PairedComparison> rows = new ArrayList<>(overHttp.compareWith(peer));
         rows.addAll(overGrpc.compareWith(peer));
         return rows;

@@ -1,14 +1,14 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.netty.channel.EventLoopGroup;
-import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.BenchmarkInstanceData;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.bench.load.HttpClientConnection;
 import io.serviceregistry.bench.load.HttpClientConnection.Request;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
-import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
-import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -30,7 +30,7 @@ final class ConsulLoadTarget implements LoadTarget {
     private static final String INSTANCE_MARKER = "\"Service\":{";
 
     private final EventLoopGroup loops =
-            BackgroundThreads.eventLoops(Runtime.getRuntime().availableProcessors());
+            DaemonThreadFactories.eventLoops(Runtime.getRuntime().availableProcessors());
     private final Map<Integer, HttpClientConnection> connections = new ConcurrentHashMap<>();
     private final List<Integer> ports;
     private final long seed;
@@ -51,7 +51,7 @@ final class ConsulLoadTarget implements LoadTarget {
 
     /** Returns a registering caller that reports 0 as each lease id, because Consul catalog entries have no leases. */
     @Override
-    public LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases) {
+    public SimulatedLoadClient registerCaller(int index, InstanceNameGenerator names, LongConsumer leases) {
         HttpClientConnection connection = connection(index);
         return completion -> send(connection, registration(names.next()), completion, response -> {
             leases.accept(0);
@@ -60,16 +60,16 @@ final class ConsulLoadTarget implements LoadTarget {
     }
 
     /** Returns a catalog registration. The Consul node is derived from the name alone, so a repeated name replaces the instance. */
-    private static Request registration(InstanceNames.Name name) {
+    private static Request registration(InstanceNameGenerator.Name name) {
         String id = name.service() + '-' + name.id();
         int host = Math.floorMod(id.hashCode(), HOSTS);
         return new Request(
                 "PUT",
                 "/v1/catalog/register",
-                "{\"Node\":\"host-" + host + "\",\"Address\":\"" + SampleInstance.address(host)
+                "{\"Node\":\"host-" + host + "\",\"Address\":\"" + BenchmarkInstanceData.address(host)
                         + "\",\"Service\":{\"ID\":\"" + id
                         + "\",\"Service\":\"" + name.service() + "\",\"Address\":\""
-                        + SampleInstance.address(name.number())
+                        + BenchmarkInstanceData.address(name.number())
                         + "\",\"Port\":8080,\"Meta\":{\"version\":\"1.27.3\",\"commit\":\"0f3c9a1e\",\"zone\":\"eu-west-1a\"}}}");
     }
 
@@ -79,7 +79,7 @@ final class ConsulLoadTarget implements LoadTarget {
     }
 
     @Override
-    public LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode freshness) {
+    public SimulatedLoadClient lookupCaller(int index, InstanceNameGenerator names, int services, ReadMode freshness) {
         HttpClientConnection connection = connection(index);
         List<Request> requests = IntStream.range(0, services)
                 .mapToObj(service -> lookup(names.service(service), freshness))
@@ -117,7 +117,7 @@ final class ConsulLoadTarget implements LoadTarget {
     private static void send(
             HttpClientConnection connection,
             Request request,
-            LoadCaller.Completion completion,
+            SimulatedLoadClient.Completion completion,
             Consumer<Response> onResponse) {
         var unused = connection.send(request).whenComplete((response, failure) -> {
             if (failure == null) {

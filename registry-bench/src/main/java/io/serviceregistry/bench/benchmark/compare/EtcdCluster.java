@@ -7,7 +7,7 @@ import io.serviceregistry.bench.etcd.LeaseGrpc;
 import io.serviceregistry.bench.etcd.MaintenanceGrpc;
 import io.serviceregistry.bench.etcd.StatusRequest;
 import io.serviceregistry.bench.etcd.StatusResponse;
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.testkit.PortAllocator;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** A cluster of three etcd members with default settings, each a process on 127.0.0.1, with all data below one directory. */
-final class EtcdCluster extends GrpcCluster {
+final class EtcdCluster extends BenchmarkedGrpcCluster {
     /** Path of the etcd executable in Debian's {@code etcd-server} package. */
     static final Path DEBIAN_PROGRAM = Path.of("/usr/bin/etcd");
 
@@ -80,7 +80,8 @@ final class EtcdCluster extends GrpcCluster {
 
     @Override
     public LoadTarget target(long seed) {
-        return new EtcdLoadTarget(addresses(), ClusterPair.CONNECTIONS_PER_NODE, ClusterPair.TTL, seed);
+        return new EtcdLoadTarget(
+                addresses(), RegistryAndEtcdClusters.CONNECTIONS_PER_NODE, RegistryAndEtcdClusters.TTL, seed);
     }
 
     @Override
@@ -105,11 +106,11 @@ final class EtcdCluster extends GrpcCluster {
             writerLeaseId = LeaseGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(deadline)
                     .leaseGrant(LeaseGrantRequest.newBuilder()
-                            .setTTL(ClusterPair.TTL.toSeconds())
+                            .setTTL(RegistryAndEtcdClusters.TTL.toSeconds())
                             .build())
                     .getID();
         }
-        InstanceNames.Name name = new InstanceNames.Name("outage", "i-" + number % 1000, number);
+        InstanceNameGenerator.Name name = new InstanceNameGenerator.Name("outage", "i-" + number % 1000, number);
         var unused = KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline)
                 .put(EtcdLoadTarget.put(name, writerLeaseId));

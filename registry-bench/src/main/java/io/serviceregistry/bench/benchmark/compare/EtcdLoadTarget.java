@@ -9,14 +9,14 @@ import io.serviceregistry.bench.etcd.LeaseKeepAliveRequest;
 import io.serviceregistry.bench.etcd.LeaseKeepAliveResponse;
 import io.serviceregistry.bench.etcd.PutRequest;
 import io.serviceregistry.bench.etcd.RangeRequest;
+import io.serviceregistry.bench.load.BenchmarkInstanceData;
 import io.serviceregistry.bench.load.GrpcChannels;
-import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.load.LoadTarget.RenewalStream;
 import io.serviceregistry.bench.load.PipelinedStream;
-import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.UnaryCalls;
 import java.time.Duration;
 import java.util.List;
@@ -49,16 +49,16 @@ final class EtcdLoadTarget implements LoadTarget {
     }
 
     /** Returns a put request for an instance that is attached to the given lease. */
-    static PutRequest put(InstanceNames.Name name, long lease) {
+    static PutRequest put(InstanceNameGenerator.Name name, long lease) {
         return PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(ROOT + name.service() + '/' + name.id()))
-                .setValue(SampleInstance.of(name).build().toByteString())
+                .setValue(BenchmarkInstanceData.of(name).build().toByteString())
                 .setLease(lease)
                 .build();
     }
 
     @Override
-    public LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases) {
+    public SimulatedLoadClient registerCaller(int index, InstanceNameGenerator names, LongConsumer leases) {
         Channel channel = channels.forIndex(index);
         LeaseGrantRequest grant =
                 LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
@@ -92,7 +92,7 @@ final class EtcdLoadTarget implements LoadTarget {
     }
 
     @Override
-    public LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode readMode) {
+    public SimulatedLoadClient lookupCaller(int index, InstanceNameGenerator names, int services, ReadMode readMode) {
         if (readMode == ReadMode.AT_LEAST) {
             throw new IllegalArgumentException("freshness: AT_LEAST (expected: what etcd has: LINEARIZABLE or LOCAL)");
         }

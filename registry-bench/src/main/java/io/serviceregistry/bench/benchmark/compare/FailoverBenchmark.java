@@ -18,12 +18,12 @@ final class FailoverBenchmark {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
     private static final long STEADY_NANOS = NANOS_PER_SECOND;
 
-    private final ClusterPair pair;
-    private final ComparePlan plan;
+    private final RegistryAndEtcdClusters pair;
+    private final ComparisonSettings plan;
     private final SplittableRandom random;
     private long nextNumber = 1;
 
-    FailoverBenchmark(ClusterPair pair, ComparePlan plan) {
+    FailoverBenchmark(RegistryAndEtcdClusters pair, ComparisonSettings plan) {
         this.pair = pair;
         this.plan = plan;
         this.random = new SplittableRandom(plan.seed());
@@ -94,12 +94,12 @@ final class FailoverBenchmark {
         }
     }
 
-    private Failover killLeader(GrpcCluster contender) {
+    private Failover killLeader(BenchmarkedGrpcCluster contender) {
 
         String leader = contender.leader();
         long killedNanos;
         List<Long> acks;
-        try (FailoverWriter writer = new FailoverWriter(contender, nextNumber, random.nextInt(3))) {
+        try (FailoverProbeWriter writer = new FailoverProbeWriter(contender, nextNumber, random.nextInt(3))) {
             awaitSteady(writer, System.nanoTime());
             LockSupport.parkNanos(random.nextLong(NANOS_PER_SECOND));
             killedNanos = System.nanoTime();
@@ -117,7 +117,7 @@ final class FailoverBenchmark {
     }
 
     /** Waits until the writes acknowledged after {@code sinceNanos} span more than one second. */
-    private static void awaitSteady(FailoverWriter writer, long sinceNanos) {
+    private static void awaitSteady(FailoverProbeWriter writer, long sinceNanos) {
         Polling.await("writes to resume", Duration.ofMinutes(1), Polling.INTERVAL, () -> {
             List<Long> acks = writer.ackNanos();
             return acks.stream()

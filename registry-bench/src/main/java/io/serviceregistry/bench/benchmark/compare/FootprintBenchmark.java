@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.cluster.Jcmd;
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.report.PairedComparison;
 import io.serviceregistry.testkit.ServerProcess;
 import java.nio.file.Path;
@@ -17,13 +17,14 @@ final class FootprintBenchmark {
     private FootprintBenchmark() {}
 
     /** Runs the memory and restart benchmark ({@link ComparisonBenchmark#FOOTPRINT}). */
-    static List<PairedComparison> run(Testbed testbed) {
-        ClusterPair pair = testbed.startPair();
+    static List<PairedComparison> run(BenchmarkClusterFactory testbed) {
+        RegistryAndEtcdClusters pair = testbed.startPair();
         int instances = testbed.plan().instances();
         List<List<Double>> resident = new ArrayList<>();
-        for (GrpcCluster contender : pair.both()) {
+        for (BenchmarkedGrpcCluster contender : pair.both()) {
             testbed.print("  registering %,d instances with %s".formatted(instances, contender.name()));
-            try (WorkloadFactory driver = new WorkloadFactory(testbed, contender, new InstanceNames("footprint"))) {
+            try (LoadWorkloadFactory driver =
+                    new LoadWorkloadFactory(testbed, contender, new InstanceNameGenerator("footprint"))) {
                 driver.populate(instances);
             }
             // Measure now, so that the first system does not get more time to release memory than the second.
@@ -45,16 +46,16 @@ final class FootprintBenchmark {
     }
 
     /** Compares the current resident memory of the nodes. */
-    static PairedComparison residentMemory(String condition, List<ClusterPair> pairs) {
+    static PairedComparison residentMemory(String condition, List<RegistryAndEtcdClusters> pairs) {
         return PairedComparison.ofCost(
                 "resident memory" + condition,
                 "MiB",
-                sizes(pairs.stream().map(ClusterPair::registry), ServerProcess::residentBytes),
-                sizes(pairs.stream().map(ClusterPair::peer), ServerProcess::residentBytes));
+                sizes(pairs.stream().map(RegistryAndEtcdClusters::registry), ServerProcess::residentBytes),
+                sizes(pairs.stream().map(RegistryAndEtcdClusters::peer), ServerProcess::residentBytes));
     }
 
     /** Returns the memory size of each node in MiB, in ascending order, so that a comparison pairs the nodes by rank. */
-    private static List<Double> sizes(Stream<GrpcCluster> clusters, ToLongFunction<ServerProcess> bytes) {
+    private static List<Double> sizes(Stream<BenchmarkedGrpcCluster> clusters, ToLongFunction<ServerProcess> bytes) {
         return clusters.flatMap(cluster -> cluster.processes().stream())
                 .map(process -> bytes.applyAsLong(process) / MEBI)
                 .sorted()
@@ -62,7 +63,7 @@ final class FootprintBenchmark {
     }
 
     /** Kills and restarts followers, alternating between the two systems, and compares the restart times. */
-    static PairedComparison restarts(ClusterPair pair, ComparePlan plan, int instances) {
+    static PairedComparison restarts(RegistryAndEtcdClusters pair, ComparisonSettings plan, int instances) {
         List<Double> registry = new ArrayList<>();
         List<Double> peer = new ArrayList<>();
         for (int restart = 0; restart < plan.restarts(); restart++) {
@@ -72,7 +73,7 @@ final class FootprintBenchmark {
         return PairedComparison.ofCost("restart" + instancesSuffix(instances), "s", registry, peer);
     }
 
-    private static double restartSeconds(ClusterPair pair, GrpcCluster contender, int number) {
+    private static double restartSeconds(RegistryAndEtcdClusters pair, BenchmarkedGrpcCluster contender, int number) {
         List<String> followers = new ArrayList<>(contender.ids());
         followers.remove(contender.leader());
         String follower = followers.get(number % followers.size());

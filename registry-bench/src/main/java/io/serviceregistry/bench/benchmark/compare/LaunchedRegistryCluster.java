@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.grpc.Channel;
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.BenchmarkInstanceData;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.RegistryLoadTarget;
-import io.serviceregistry.bench.load.SampleInstance;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * Three registry nodes, started by the launcher with the configuration files of {@code cluster-config/three-nodes}. Only the ports are
  * replaced, so that several clusters can run at the same time.
  */
-final class LaunchedRegistryCluster extends GrpcCluster {
+final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
     private static final Pattern ADDRESS = Pattern.compile("(\\w+): \"127\\.0\\.0\\.1:(\\d+)\"");
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 
@@ -115,7 +115,8 @@ final class LaunchedRegistryCluster extends GrpcCluster {
 
     @Override
     public LoadTarget target(long seed) {
-        return new RegistryLoadTarget(addresses(), ClusterPair.CONNECTIONS_PER_NODE, ClusterPair.TTL, seed);
+        return new RegistryLoadTarget(
+                addresses(), RegistryAndEtcdClusters.CONNECTIONS_PER_NODE, RegistryAndEtcdClusters.TTL, seed);
     }
 
     @Override
@@ -137,7 +138,7 @@ final class LaunchedRegistryCluster extends GrpcCluster {
 
     @Override
     void write(Channel channel, long number, Duration deadline) {
-        InstanceNames.Name name = new InstanceNames.Name("outage", "i-" + number % 1000, number);
+        InstanceNameGenerator.Name name = new InstanceNameGenerator.Name("outage", "i-" + number % 1000, number);
         var unused = RegistrationServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline)
                 .register(RegisterRequest.newBuilder()
@@ -145,8 +146,9 @@ final class LaunchedRegistryCluster extends GrpcCluster {
                                 .setClientId(writer)
                                 .setSequence(number)
                                 .setLowestUnanswered(number))
-                        .setInstance(SampleInstance.of(name)
-                                .setLease(LeasePolicy.newBuilder().setTtlMillis(ClusterPair.TTL.toMillis())))
+                        .setInstance(BenchmarkInstanceData.of(name)
+                                .setLease(
+                                        LeasePolicy.newBuilder().setTtlMillis(RegistryAndEtcdClusters.TTL.toMillis())))
                         .build());
     }
 }

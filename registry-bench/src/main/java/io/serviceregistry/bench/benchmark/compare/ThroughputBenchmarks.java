@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.benchmark.compare;
 
-import static io.serviceregistry.bench.benchmark.compare.WorkloadFactory.MANY_CALLERS;
+import static io.serviceregistry.bench.benchmark.compare.LoadWorkloadFactory.MANY_CALLERS;
 
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.report.PairedComparison;
 import java.nio.file.Files;
@@ -21,10 +21,10 @@ final class ThroughputBenchmarks {
      * Warms up the load generator on throwaway clusters. Otherwise its JIT compilation would slow down the system that is measured first.
      * Returns no rows.
      */
-    static List<PairedComparison> warmUpGenerator(Testbed testbed) {
+    static List<PairedComparison> warmUpGenerator(BenchmarkClusterFactory testbed) {
         double seconds = testbed.plan().firstWarmUpSeconds();
-        for (GrpcCluster contender : testbed.startPair().both()) {
-            try (WorkloadFactory driver = new WorkloadFactory(testbed, contender)) {
+        for (BenchmarkedGrpcCluster contender : testbed.startPair().both()) {
+            try (LoadWorkloadFactory driver = new LoadWorkloadFactory(testbed, contender)) {
                 driver.mixed().warmUp(seconds);
                 driver.registrations(registrationsRow(MANY_CALLERS), MANY_CALLERS)
                         .warmUp(seconds);
@@ -34,20 +34,20 @@ final class ThroughputBenchmarks {
     }
 
     /** Runs the registration benchmark ({@link ComparisonBenchmark#REGISTRATIONS}). */
-    static List<PairedComparison> registrations(Testbed testbed) {
-        ComparePlan plan = testbed.plan();
-        ClusterPair pair = testbed.startPair();
+    static List<PairedComparison> registrations(BenchmarkClusterFactory testbed) {
+        ComparisonSettings plan = testbed.plan();
+        RegistryAndEtcdClusters pair = testbed.startPair();
         List<PairedComparison> rows = new ArrayList<>();
-        try (WorkloadFactory ours = new WorkloadFactory(testbed, pair.registry());
-                WorkloadFactory theirs = new WorkloadFactory(testbed, pair.peer())) {
-            List<LoadSeries> mixed = List.of(ours.mixed(), theirs.mixed());
+        try (LoadWorkloadFactory ours = new LoadWorkloadFactory(testbed, pair.registry());
+                LoadWorkloadFactory theirs = new LoadWorkloadFactory(testbed, pair.peer())) {
+            List<RepeatedLoadRuns> mixed = List.of(ours.mixed(), theirs.mixed());
             double half = plan.mixedLoadSeconds() / 2;
             String warm = registrationsRow(MANY_CALLERS);
             for (String name : List.of(warm + ", after %.0f s of mixed load".formatted(half), warm)) {
                 mixed.forEach(series -> series.warmUp(half));
                 rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(name, MANY_CALLERS)));
             }
-            List.of(ours, theirs).forEach(driver -> driver.populate(WorkloadFactory.INSTANCES - MANY_CALLERS));
+            List.of(ours, theirs).forEach(driver -> driver.populate(LoadWorkloadFactory.INSTANCES - MANY_CALLERS));
             rows.add(FootprintBenchmark.residentMemory(" after the load", List.of(pair)));
             rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(registrationsRow(64), 64)));
             // A single caller uses code paths that the batched loads have not warmed up.
@@ -63,7 +63,7 @@ final class ThroughputBenchmarks {
                 rows.add(new FailoverBenchmark(pair, plan).newLeaderLatency());
             }
         }
-        rows.add(FootprintBenchmark.restarts(pair, plan, WorkloadFactory.INSTANCES));
+        rows.add(FootprintBenchmark.restarts(pair, plan, LoadWorkloadFactory.INSTANCES));
         return rows;
     }
 
@@ -71,17 +71,17 @@ final class ThroughputBenchmarks {
      * Runs the renewal benchmark ({@link ComparisonBenchmark#RENEWALS}) on 256 streams. Each stream has either 16 messages of one lease or one message
      * of 100 leases in flight. The registry commits renewals to a quorum once per tick, whereas etcd's leader renews leases only in memory.
      */
-    static List<PairedComparison> renewals(Testbed testbed) {
-        ClusterPair pair = testbed.startPair();
-        try (WorkloadFactory ours = new WorkloadFactory(testbed, pair.registry());
-                WorkloadFactory theirs = new WorkloadFactory(testbed, pair.peer())) {
+    static List<PairedComparison> renewals(BenchmarkClusterFactory testbed) {
+        RegistryAndEtcdClusters pair = testbed.startPair();
+        try (LoadWorkloadFactory ours = new LoadWorkloadFactory(testbed, pair.registry());
+                LoadWorkloadFactory theirs = new LoadWorkloadFactory(testbed, pair.peer())) {
             int messages = MANY_CALLERS * MESSAGES_PER_STREAM;
             String name = "renewals, 1 a message";
             long[] leases = ours.leases(MANY_CALLERS * LEASES_PER_BATCH);
-            LoadSeries single = ours.renewals(name, leases, messages, 1);
-            LoadSeries batched = ours.renewals("renewals, 100 a message", leases, MANY_CALLERS, LEASES_PER_BATCH);
-            LoadSeries peer = theirs.renewals(name, theirs.leases(messages), messages, 1);
-            LoadSeries.warmUpAndMeasure(testbed.plan(), List.of(single, peer, batched));
+            RepeatedLoadRuns single = ours.renewals(name, leases, messages, 1);
+            RepeatedLoadRuns batched = ours.renewals("renewals, 100 a message", leases, MANY_CALLERS, LEASES_PER_BATCH);
+            RepeatedLoadRuns peer = theirs.renewals(name, theirs.leases(messages), messages, 1);
+            RepeatedLoadRuns.warmUpAndMeasure(testbed.plan(), List.of(single, peer, batched));
             List<PairedComparison> rows = new ArrayList<>(single.compareWith(peer));
             rows.addAll(batched.compareWith(peer));
             return rows;
@@ -89,17 +89,17 @@ final class ThroughputBenchmarks {
     }
 
     /** Runs the lookup benchmark ({@link ComparisonBenchmark#DISCOVERY}). */
-    static List<PairedComparison> discovery(Testbed testbed) {
-        ComparePlan plan = testbed.plan();
-        ClusterPair pair = testbed.startPair();
-        try (WorkloadFactory ours = new WorkloadFactory(testbed, pair.registry());
-                WorkloadFactory theirs = new WorkloadFactory(testbed, pair.peer())) {
-            List.of(ours, theirs).forEach(WorkloadFactory::populateForLookups);
-            LoadSeries linearizable = ours.lookups("linearizable discover", ReadMode.LINEARIZABLE);
-            LoadSeries peerLinearizable = theirs.lookups("linearizable discover", ReadMode.LINEARIZABLE);
-            LoadSeries local = ours.lookups("local discover", ReadMode.LOCAL);
-            LoadSeries peerLocal = theirs.lookups("local discover", ReadMode.LOCAL);
-            LoadSeries.warmUpAndMeasure(plan, List.of(linearizable, peerLinearizable, local, peerLocal));
+    static List<PairedComparison> discovery(BenchmarkClusterFactory testbed) {
+        ComparisonSettings plan = testbed.plan();
+        RegistryAndEtcdClusters pair = testbed.startPair();
+        try (LoadWorkloadFactory ours = new LoadWorkloadFactory(testbed, pair.registry());
+                LoadWorkloadFactory theirs = new LoadWorkloadFactory(testbed, pair.peer())) {
+            List.of(ours, theirs).forEach(LoadWorkloadFactory::populateForLookups);
+            RepeatedLoadRuns linearizable = ours.lookups("linearizable discover", ReadMode.LINEARIZABLE);
+            RepeatedLoadRuns peerLinearizable = theirs.lookups("linearizable discover", ReadMode.LINEARIZABLE);
+            RepeatedLoadRuns local = ours.lookups("local discover", ReadMode.LOCAL);
+            RepeatedLoadRuns peerLocal = theirs.lookups("local discover", ReadMode.LOCAL);
+            RepeatedLoadRuns.warmUpAndMeasure(plan, List.of(linearizable, peerLinearizable, local, peerLocal));
             List<PairedComparison> rows = new ArrayList<>(linearizable.compareWith(peerLinearizable));
             rows.addAll(local.compareWith(peerLocal));
             rows.add(PairedComparison.ofCost(
@@ -108,8 +108,8 @@ final class ThroughputBenchmarks {
                     linearizable.cpuDividedBy(local),
                     peerLinearizable.cpuDividedBy(peerLocal)));
             if (plan.further()) {
-                try (EchoCluster echo = EchoCluster.of(testbed, pair.registry(), ours.anyService());
-                        WorkloadFactory echoed = new WorkloadFactory(testbed, echo)) {
+                try (EchoBaselineCluster echo = EchoBaselineCluster.of(testbed, pair.registry(), ours.anyService());
+                        LoadWorkloadFactory echoed = new LoadWorkloadFactory(testbed, echo)) {
                     rows.addAll(compare(
                             plan,
                             plan.firstWarmUpSeconds(),
@@ -127,28 +127,31 @@ final class ThroughputBenchmarks {
     }
 
     private static List<PairedComparison> compareWithZooKeeper(
-            Testbed testbed, WorkloadFactory ours, Function<WorkloadFactory, LoadSeries> load) {
+            BenchmarkClusterFactory testbed,
+            LoadWorkloadFactory ours,
+            Function<LoadWorkloadFactory, RepeatedLoadRuns> load) {
         if (!Files.exists(ZooKeeperCluster.PROGRAM)) {
             testbed.print(
                     "  ZooKeeper: SKIPPED, there is no " + ZooKeeperCluster.PROGRAM + " (Debian: libzookeeper-java)");
             return List.of();
         }
         try (ZooKeeperCluster servers = ZooKeeperCluster.start(testbed);
-                WorkloadFactory theirs = new WorkloadFactory(testbed, servers, new InstanceNames("service"))) {
+                LoadWorkloadFactory theirs =
+                        new LoadWorkloadFactory(testbed, servers, new InstanceNameGenerator("service"))) {
             theirs.populateForLookups();
             return compare(testbed.plan(), testbed.plan().firstWarmUpSeconds(), ours, theirs, load);
         }
     }
 
     private static List<PairedComparison> compare(
-            ComparePlan plan,
+            ComparisonSettings plan,
             double warmUpSeconds,
-            WorkloadFactory ours,
-            WorkloadFactory theirs,
-            Function<WorkloadFactory, LoadSeries> load) {
-        List<LoadSeries> both = List.of(load.apply(ours), load.apply(theirs));
+            LoadWorkloadFactory ours,
+            LoadWorkloadFactory theirs,
+            Function<LoadWorkloadFactory, RepeatedLoadRuns> load) {
+        List<RepeatedLoadRuns> both = List.of(load.apply(ours), load.apply(theirs));
         both.forEach(series -> series.warmUp(warmUpSeconds));
-        LoadSeries.runInterleaved(plan, both);
+        RepeatedLoadRuns.runInterleaved(plan, both);
         return both.get(0).compareWith(both.get(1));
     }
 

@@ -28,7 +28,7 @@ record ZooKeeperCluster(List<ServerProcess> processes, List<String> addresses) i
         """;
 
     /** Starts the servers and returns immediately. */
-    static ZooKeeperCluster start(Testbed testbed) {
+    static ZooKeeperCluster start(BenchmarkClusterFactory testbed) {
         List<Integer> ports = PortAllocator.find(9);
         List<ServerProcess> processes = new ArrayList<>();
         List<String> addresses = new ArrayList<>();

@@ -1,9 +1,9 @@
 package io.serviceregistry.bench.benchmark.compare;
 
-import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.BenchmarkInstanceData;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
-import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.testkit.Unchecked;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ final class ZooKeeperLoadTarget implements LoadTarget {
     /** Opens the sessions and blocks until all are connected. */
     ZooKeeperLoadTarget(List<String> addresses, long seed) {
         this.seed = seed;
-        for (int i = 0; i < addresses.size() * ClusterPair.CONNECTIONS_PER_NODE; i++) {
+        for (int i = 0; i < addresses.size() * RegistryAndEtcdClusters.CONNECTIONS_PER_NODE; i++) {
             sessions.add(connect(addresses.get(i % addresses.size())));
         }
     }
@@ -50,24 +50,27 @@ final class ZooKeeperLoadTarget implements LoadTarget {
     }
 
     @Override
-    public LoadCaller registerCaller(int index, InstanceNames names, LongConsumer leases) {
+    public SimulatedLoadClient registerCaller(int index, InstanceNameGenerator names, LongConsumer leases) {
         ZooKeeper session = sessions.get(index % sessions.size());
         return completion -> {
-            InstanceNames.Name name = names.next();
-            if (name.number() % InstanceNames.PER_SERVICE == 0) {
+            InstanceNameGenerator.Name name = names.next();
+            if (name.number() % InstanceNameGenerator.PER_SERVICE == 0) {
                 // Create parent znodes in advance, so that a service costs one write and few registrations find it
                 // missing.
-                createService(session, names.service(name.number() / InstanceNames.PER_SERVICE + 100));
+                createService(session, names.service(name.number() / InstanceNameGenerator.PER_SERVICE + 100));
             }
             register(session, name, leases, completion);
         };
     }
 
     private static void register(
-            ZooKeeper session, InstanceNames.Name name, LongConsumer leases, LoadCaller.Completion completion) {
+            ZooKeeper session,
+            InstanceNameGenerator.Name name,
+            LongConsumer leases,
+            SimulatedLoadClient.Completion completion) {
         session.create(
                 '/' + name.service() + '/' + name.id(),
-                SampleInstance.of(name).build().toByteArray(),
+                BenchmarkInstanceData.of(name).build().toByteArray(),
                 Ids.OPEN_ACL_UNSAFE,
                 CreateMode.EPHEMERAL,
                 (code, path, context, created) -> {
@@ -103,7 +106,7 @@ final class ZooKeeperLoadTarget implements LoadTarget {
      * does not confirm leadership with a quorum.
      */
     @Override
-    public LoadCaller lookupCaller(int index, InstanceNames names, int services, ReadMode readMode) {
+    public SimulatedLoadClient lookupCaller(int index, InstanceNameGenerator names, int services, ReadMode readMode) {
         ZooKeeper session = sessions.get(index % sessions.size());
         SplittableRandom order = new SplittableRandom(seed + index);
         return completion -> {
@@ -125,8 +128,8 @@ final class ZooKeeperLoadTarget implements LoadTarget {
         };
     }
 
-    private static void read(ZooKeeper session, List<Op> instances, LoadCaller.Completion completion) {
-        if (instances.size() != InstanceNames.PER_SERVICE) {
+    private static void read(ZooKeeper session, List<Op> instances, SimulatedLoadClient.Completion completion) {
+        if (instances.size() != InstanceNameGenerator.PER_SERVICE) {
             completion.onFailure("INSTANCES_MISSING");
             return;
         }
@@ -140,7 +143,7 @@ final class ZooKeeperLoadTarget implements LoadTarget {
                 null);
     }
 
-    private static boolean checkOk(int code, LoadCaller.Completion completion) {
+    private static boolean checkOk(int code, SimulatedLoadClient.Completion completion) {
         if (Code.get(code) != Code.OK) {
             completion.onFailure(Code.get(code).name());
         }

@@ -3,9 +3,9 @@ package io.serviceregistry.bench.benchmark.compat;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
-import io.serviceregistry.bench.benchmark.PhaseOptions;
+import io.serviceregistry.bench.benchmark.LoadDurationOptions;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.ServerProcess;
@@ -67,19 +67,19 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
     private boolean deltas;
 
     @Mixin
-    private PhaseOptions phases = new PhaseOptions(10, 30);
+    private LoadDurationOptions phases = new LoadDurationOptions(10, 30);
 
     private final NodeJvmCommand java = node.withLocalClusterFlags();
 
     @Override
     public Integer call() {
-        FleetParameters fleet = fleet();
+        SimulatedFleetSettings fleet = fleet();
         print(environment().text());
-        EventLoopGroup loops = BackgroundThreads.eventLoops(2); // One for the registry and one for Eureka.
+        EventLoopGroup loops = DaemonThreadFactories.eventLoops(2); // One for the registry and one for Eureka.
         RegistryCluster cluster = newCluster(nodes, java, SETTINGS).withHttp();
         try {
             return runOn(cluster, () -> {
-                HttpEndpoints servers = HttpEndpoints.of(cluster, loops.next());
+                BenchmarkedHttpServers servers = BenchmarkedHttpServers.of(cluster, loops.next());
                 List<String> failures = api == Api.CONSUL
                         ? report(new ConsulFleetLoad(fleet, servers).measure())
                         : compare(new EurekaFleetLoad(fleet, servers), cluster.directory(), loops.next());
@@ -94,10 +94,10 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
         }
     }
 
-    private FleetParameters fleet() {
+    private SimulatedFleetSettings fleet() {
         require(nodes == 1 || nodes == 3 || nodes == 5, "--nodes: " + nodes + " (expected: 1, 3 or 5)");
         try {
-            return new FleetParameters(instances, clients, changes, phases.get());
+            return new SimulatedFleetSettings(instances, clients, changes, phases.get());
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
@@ -113,16 +113,17 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
         int port = PortAllocator.find(1).get(0);
         try (ServerProcess server = startEureka(port, data)) {
             EurekaFleetLoad theirs =
-                    new EurekaFleetLoad(ours.fleet(), new HttpEndpoints(List.of(server), List.of(port), loop));
-            CompletableFuture<Boolean> populated = BackgroundThreads.supply("eureka", () -> {
+                    new EurekaFleetLoad(ours.fleet(), new BenchmarkedHttpServers(List.of(server), List.of(port), loop));
+            CompletableFuture<Boolean> populated = DaemonThreadFactories.supply("eureka", () -> {
                 theirs.populate();
                 return true;
             });
             ours.populate();
             populated.join();
             print(REGISTERED);
-            CompletableFuture<FleetResults> eureka = BackgroundThreads.supply("eureka", () -> theirs.measure(deltas));
-            FleetResults registry = ours.measure(deltas);
+            CompletableFuture<SimulatedFleetResults> eureka =
+                    DaemonThreadFactories.supply("eureka", () -> theirs.measure(deltas));
+            SimulatedFleetResults registry = ours.measure(deltas);
             print(registry.comparisonTable("Eureka", eureka.join()));
             List<String> failures = new ArrayList<>(registry.failures());
             eureka.join().failures().forEach(failure -> failures.add("the Eureka server: " + failure));
@@ -140,7 +141,7 @@ public final class CompatBenchmarkCommand extends BenchmarkCommand {
         return ServerProcess.start("the Eureka server", command, data, data.resolve("eureka.log"));
     }
 
-    private List<String> report(FleetResults figures) {
+    private List<String> report(SimulatedFleetResults figures) {
         print(figures.table());
         return figures.failures();
     }

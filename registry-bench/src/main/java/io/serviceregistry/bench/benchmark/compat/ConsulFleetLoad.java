@@ -1,12 +1,12 @@
 package io.serviceregistry.bench.benchmark.compat;
 
+import io.serviceregistry.bench.load.BenchmarkInstanceData;
 import io.serviceregistry.bench.load.HttpClientConnection;
 import io.serviceregistry.bench.load.HttpClientConnection.Request;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
-import io.serviceregistry.bench.load.SampleInstance;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
@@ -25,21 +25,21 @@ final class ConsulFleetLoad {
     // Shorter than a poll's wait time, after which even a missed change would be returned.
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(40);
 
-    private final FleetParameters fleet;
-    private final HttpEndpoints servers;
+    private final SimulatedFleetSettings fleet;
+    private final BenchmarkedHttpServers servers;
     private final AtomicLongArray lastSentNanos; // indexed by service
     private final LatencyHistogram propagation = new LatencyHistogram("from a registration to a poll's answer");
     private final long startNanos = System.nanoTime();
     private volatile long measureFromNanos = Long.MAX_VALUE;
 
-    ConsulFleetLoad(FleetParameters fleet, HttpEndpoints servers) {
+    ConsulFleetLoad(SimulatedFleetSettings fleet, BenchmarkedHttpServers servers) {
         this.fleet = fleet;
         this.servers = servers;
         this.lastSentNanos = new AtomicLongArray(fleet.services());
     }
 
     /** Runs the load and returns its results. The long polls continue until the servers stop. */
-    FleetResults measure() {
+    SimulatedFleetResults measure() {
         servers.populate(fleet.instances(), instance -> registration(instance, ""));
         List<Poller> pollers =
                 IntStream.range(0, fleet.clients()).mapToObj(Poller::new).toList();
@@ -47,14 +47,15 @@ final class ConsulFleetLoad {
         LoadPhases phases = fleet.phases();
         measureFromNanos = nowNanos() + phases.warmUp().toNanos();
         CompletableFuture<LoadResult> changes = LoadDriver.start(
-                servers.callers(HttpEndpoints.WRITERS, this::change), fleet.changesPerSecond(), phases);
-        FleetResults results = new FleetResults();
+                servers.callers(BenchmarkedHttpServers.WRITERS, this::change), fleet.changesPerSecond(), phases);
+        SimulatedFleetResults results = new SimulatedFleetResults();
         results.addCpu(servers.cpuPercent(phases.warmUp(), phases.measure()));
         results.add("registration", changes.join());
         Polling.until(CATCH_UP_TIMEOUT, () -> pollers.stream().noneMatch(Poller::isBehind));
         Duration idle = phases.measure().dividedBy(IDLE_FRACTION);
         results.add(
-                "CPU while nothing changes, % of a core", FleetResults.sum(servers.cpuPercent(Duration.ZERO, idle)));
+                "CPU while nothing changes, % of a core",
+                SimulatedFleetResults.sum(servers.cpuPercent(Duration.ZERO, idle)));
         LatencyHistogram.Summary summary = propagation.summary();
         results.add("changes told", (double) summary.count());
         results.add(summary.name() + ", p50, ms", summary.p50Millis());
@@ -77,7 +78,7 @@ final class ConsulFleetLoad {
 
     private Request registration(int instance, String tags) {
         String body = "{\"ID\": \"i-%s\", \"Name\": \"%s\", \"Address\": \"%s\", \"Port\": 8080, \"Tags\": [%s]}"
-                .formatted(instance, fleet.service(instance), SampleInstance.address(instance), tags);
+                .formatted(instance, fleet.service(instance), BenchmarkInstanceData.address(instance), tags);
         return new Request("PUT", "/v1/agent/service/register", body);
     }
 

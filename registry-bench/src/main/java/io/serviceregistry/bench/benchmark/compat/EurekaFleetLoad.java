@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.benchmark.compat;
 
+import io.serviceregistry.bench.load.BenchmarkInstanceData;
 import io.serviceregistry.bench.load.HttpClientConnection.Request;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadResult;
-import io.serviceregistry.bench.load.SampleInstance;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * Simulates Eureka clients with default settings: each instance sends a heartbeat, and each client fetches the registry, every 30 seconds.
  * Heartbeats use as many connections as fetches, because each real instance has its own connection.
  */
-record EurekaFleetLoad(FleetParameters fleet, HttpEndpoints servers) {
+record EurekaFleetLoad(SimulatedFleetSettings fleet, BenchmarkedHttpServers servers) {
     private static final double INTERVAL_SECONDS = 30;
     private static final Request FULL_FETCH = new Request("GET", "/eureka/apps/", "");
     private static final Request DELTA = new Request("GET", "/eureka/apps/delta", "");
@@ -40,12 +40,12 @@ record EurekaFleetLoad(FleetParameters fleet, HttpEndpoints servers) {
         servers.sendToEach(FULL_FETCH);
     }
 
-    FleetResults measure(boolean deltas) {
+    SimulatedFleetResults measure(boolean deltas) {
         Request fetch = deltas ? DELTA : FULL_FETCH;
         var fetches = start(fleet.clients(), fleet.clients() / INTERVAL_SECONDS, i -> fetch);
         var heartbeats = start(fleet.clients(), fleet.instances() / INTERVAL_SECONDS, this::heartbeat);
-        var changes = start(HttpEndpoints.WRITERS, fleet.changesPerSecond(), this::change);
-        FleetResults results = new FleetResults();
+        var changes = start(BenchmarkedHttpServers.WRITERS, fleet.changesPerSecond(), this::change);
+        SimulatedFleetResults results = new SimulatedFleetResults();
         results.addCpu(
                 servers.cpuPercent(fleet.phases().warmUp(), fleet.phases().measure()));
         results.add("fetch", fetches.join());
@@ -72,12 +72,15 @@ record EurekaFleetLoad(FleetParameters fleet, HttpEndpoints servers) {
 
     private Request registration(int instance) {
         String body = REGISTRATION.formatted(
-                SampleInstance.address(instance), fleet.service(instance), app(instance), System.currentTimeMillis());
+                BenchmarkInstanceData.address(instance),
+                fleet.service(instance),
+                app(instance),
+                System.currentTimeMillis());
         return new Request("POST", "/eureka/apps/" + app(instance), body);
     }
 
     private Request heartbeat(int instance) {
-        String id = SampleInstance.address(instance) + ':' + fleet.service(instance) + ":8080";
+        String id = BenchmarkInstanceData.address(instance) + ':' + fleet.service(instance) + ":8080";
         return new Request("PUT", "/eureka/apps/" + app(instance) + '/' + id + "?status=UP", "");
     }
 

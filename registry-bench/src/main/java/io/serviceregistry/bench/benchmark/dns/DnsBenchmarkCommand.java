@@ -2,9 +2,9 @@ package io.serviceregistry.bench.benchmark.dns;
 
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.BenchmarkInstanceData;
 import io.serviceregistry.bench.load.LoadDriver;
-import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.report.ResultTable;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.LeasePolicy;
@@ -56,7 +56,7 @@ public final class DnsBenchmarkCommand extends BenchmarkCommand {
         InetSocketAddress address = new InetSocketAddress(
                 InetAddress.getLoopbackAddress(), PortAllocator.find(1).get(0));
         RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), "").withDns(NODE, address.getPort());
-        DnsLoad load = new DnsLoad(
+        DnsLoadGenerator load = new DnsLoadGenerator(
                 address,
                 IntStream.range(0, services).mapToObj(i -> "service-" + i).toList(),
                 instances);
@@ -64,15 +64,15 @@ public final class DnsBenchmarkCommand extends BenchmarkCommand {
             try (RegistryClient client =
                     cluster.client().callDeadline(Duration.ofMinutes(1)).build()) {
                 LoadDriver.preload(
-                        LoadCaller.copies(MAX_IN_FLIGHT, call -> register(client, call.number())),
+                        SimulatedLoadClient.copies(MAX_IN_FLIGHT, call -> register(client, call.number())),
                         (long) services * instances);
                 // Each change registers the first instance again, which replaces it.
-                List<LoadCaller> changers =
-                        LoadCaller.copies(changes > 0 ? MAX_IN_FLIGHT : 0, call -> register(client, 0));
+                List<SimulatedLoadClient> changers =
+                        SimulatedLoadClient.copies(changes > 0 ? MAX_IN_FLIGHT : 0, call -> register(client, 0));
                 try (LoadDriver changing = LoadDriver.startUntilClosed(changers, changes)) {
                     var unused = load.run(rate, seconds);
                     long beforeMicros = cluster.cpuMicros(NODE);
-                    DnsLoad.Result result = load.run(rate, seconds);
+                    DnsLoadGenerator.Result result = load.run(rate, seconds);
                     print(table(result, cluster.cpuMicros(NODE) - beforeMicros));
                     return result.wrong() == 0 && result.correct() > 0;
                 }
@@ -82,12 +82,12 @@ public final class DnsBenchmarkCommand extends BenchmarkCommand {
 
     private CompletableFuture<?> register(RegistryClient client, long number) {
         long id = number % instances;
-        InstanceSpec instance =
-                InstanceSpec.of("service-" + number / instances, "i-" + id, "http://" + SampleInstance.address(id));
+        InstanceSpec instance = InstanceSpec.of(
+                "service-" + number / instances, "i-" + id, "http://" + BenchmarkInstanceData.address(id));
         return client.async().register(instance.withLease(LeasePolicy.withoutTtl()));
     }
 
-    private ResultTable table(DnsLoad.Result result, long cpuMicros) {
+    private ResultTable table(DnsLoadGenerator.Result result, long cpuMicros) {
         ResultTable table = ResultTable.ofMeasurements();
         table.row("right answers", "1/s", result.correct() / (double) seconds);
         table.row("wrong answers", "", result.wrong());

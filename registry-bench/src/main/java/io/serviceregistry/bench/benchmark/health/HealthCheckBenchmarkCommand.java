@@ -5,8 +5,8 @@ import io.serviceregistry.bench.benchmark.BenchmarkCommand;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.GrpcChannels;
-import io.serviceregistry.bench.load.LoadCaller;
 import io.serviceregistry.bench.load.LoadDriver;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.UnaryCalls;
 import io.serviceregistry.bench.report.ResultTable;
 import io.serviceregistry.client.RegistryClient;
@@ -106,7 +106,7 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
 
     private void register(RegistryCluster cluster, ProbeTargetServer services) {
         try (GrpcChannels channels = new GrpcChannels(List.of(cluster.address("n1")), 1)) {
-            List<LoadCaller> callers = LoadCaller.copies(
+            List<SimulatedLoadClient> callers = SimulatedLoadClient.copies(
                     MAX_IN_FLIGHT,
                     call -> UnaryCalls.start(
                             channels.forIndex(0)

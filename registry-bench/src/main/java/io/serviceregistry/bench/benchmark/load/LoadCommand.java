@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.benchmark.load;
 
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
-import io.serviceregistry.bench.benchmark.PhaseOptions;
+import io.serviceregistry.bench.benchmark.LoadDurationOptions;
 import io.serviceregistry.bench.benchmark.WorkloadOptions;
 import io.serviceregistry.bench.load.ClientCredentials;
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
@@ -67,7 +67,7 @@ public final class LoadCommand extends BenchmarkCommand {
     private WorkloadOptions load = new WorkloadOptions(64);
 
     @Mixin
-    private PhaseOptions phaseOptions = new PhaseOptions(5, 10);
+    private LoadDurationOptions phaseOptions = new LoadDurationOptions(5, 10);
 
     @Option(names = "--rate", description = "Calls per second, or 0 for a closed loop.")
     private double rate = 0;
@@ -93,7 +93,8 @@ public final class LoadCommand extends BenchmarkCommand {
     public Integer call() {
         Workload.Size size = load.size(streams, services);
         LoadPhases phases = phaseOptions.get();
-        InstanceNames names = new InstanceNames("load-" + Long.toString(System.currentTimeMillis(), 36));
+        InstanceNameGenerator names =
+                new InstanceNameGenerator("load-" + Long.toString(System.currentTimeMillis(), 36));
         try (LoadTarget target = new RegistryLoadTarget(
                 addresses, credentials(), connections, Duration.ofSeconds(ttlSeconds), Duration.ZERO, size.seed())) {
             LoadResult result = LoadDriver.run(workload.prepare(target, size, names), rate, phases);

@@ -1,17 +1,17 @@
 package io.serviceregistry.bench.benchmark.profile;
 
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
-import io.serviceregistry.bench.benchmark.PhaseOptions;
+import io.serviceregistry.bench.benchmark.LoadDurationOptions;
 import io.serviceregistry.bench.benchmark.WorkloadOptions;
-import io.serviceregistry.bench.cluster.ClusterRoles;
+import io.serviceregistry.bench.cluster.RaftRoleSnapshot;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.RegistryLoadTarget;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class ProfileCommand extends BenchmarkCommand {
     private WorkloadOptions load = new WorkloadOptions(256);
 
     @Mixin
-    private PhaseOptions phaseOptions = new PhaseOptions(15, 20);
+    private LoadDurationOptions phaseOptions = new LoadDurationOptions(15, 20);
 
     @Option(names = "--rows", description = "Rows per table.")
     private int rows = 12;
@@ -43,10 +43,11 @@ public final class ProfileCommand extends BenchmarkCommand {
         LoadPhases phases = phaseOptions.get();
         RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), "");
         return runOn(cluster, () -> {
-            List<ClusterRoles.Node> nodes =
-                    ClusterRoles.await(cluster.addresses()).nodes();
+            List<RaftRoleSnapshot.Node> nodes =
+                    RaftRoleSnapshot.await(cluster.addresses()).nodes();
             try (LoadTarget target = new RegistryLoadTarget(cluster.addresses(), 2, Duration.ofHours(1), size.seed())) {
-                List<LoadCaller> callers = workload.prepare(target, size, new InstanceNames("profile"));
+                List<SimulatedLoadClient> callers =
+                        workload.prepare(target, size, new InstanceNameGenerator("profile"));
                 if (!phases.warmUp().isZero()) {
                     LoadDriver.run(callers, LoadDriver.CLOSED_LOOP, new LoadPhases(Duration.ZERO, phases.warmUp()));
                 }
@@ -61,7 +62,7 @@ public final class ProfileCommand extends BenchmarkCommand {
                                 result.percentileMillis(99),
                                 result.errors()));
             }
-            for (ClusterRoles.Node each : nodes) {
+            for (RaftRoleSnapshot.Node each : nodes) {
                 println("== " + each.id() + ", " + each.role() + ": " + recording(each.id()));
                 println(RecordingSummary.of(recording(each.id())).text(rows));
             }

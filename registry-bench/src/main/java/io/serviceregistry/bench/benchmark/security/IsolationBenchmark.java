@@ -29,7 +29,7 @@ final class IsolationBenchmark {
      * @param outcomeSummary summarizes the outcomes of that client's calls in the given runs
      */
     private record Disturbance(
-            String name, List<OpenLoopTraffic> traffic, Function<Stream<LoadResult>, Object> outcomeSummary) {}
+            String name, List<OpenLoopCallerGroup> traffic, Function<Stream<LoadResult>, Object> outcomeSummary) {}
 
     private final SecurityBenchmarkContext context;
     private final RegistryCluster cluster;
@@ -61,22 +61,22 @@ final class IsolationBenchmark {
                 bystanders.measure(List.of(
                         new Disturbance(
                                 "caller at its budget",
-                                OpenLoopTraffic.ofEachKind(greedy, "modest", context.budget()),
+                                OpenLoopCallerGroup.ofEachKind(greedy, "modest", context.budget()),
                                 SecurityBenchmarkContext::outcomes),
                         new Disturbance(
                                 "greedy caller",
-                                OpenLoopTraffic.ofEachKind(greedy, "greedy", OVERLOAD_FACTOR * context.budget()),
+                                OpenLoopCallerGroup.ofEachKind(greedy, "greedy", OVERLOAD_FACTOR * context.budget()),
                                 SecurityBenchmarkContext::outcomes)));
             }
         }
     }
 
-    /** Measures the effect of each {@link LimitViolation}. TLS and access control are off, so that only the limit can reject the traffic. */
+    /** Measures the effect of each {@link PortLimitViolation}. TLS and access control are off, so that only the limit can reject the traffic. */
     static void measureConnectionLimits(SecurityBenchmarkContext context) {
         try (RegistryCluster cluster =
-                context.cluster("limits", LimitViolation.SETTINGS).withHttp()) {
+                context.cluster("limits", PortLimitViolation.SETTINGS).withHttp()) {
             IsolationBenchmark bystanders = new IsolationBenchmark(context, cluster);
-            bystanders.measure(Stream.of(LimitViolation.values())
+            bystanders.measure(Stream.of(PortLimitViolation.values())
                     .map(violation -> new LimitViolatingClient(violation, cluster, bystanders.leader))
                     .map(client -> new Disturbance(
                             client.traffic().name(), List.of(client.traffic()), runs -> client.responses()))
@@ -87,10 +87,10 @@ final class IsolationBenchmark {
     private void measure(List<Disturbance> disturbances) {
         try (LoadTarget target = SecurityBenchmarkContext.target(cluster.addresses(), cluster.credentials());
                 AutoRenewedInstances kept = new AutoRenewedInstances("kept", 1, cluster)) {
-            List<OpenLoopTraffic> baseline = OpenLoopTraffic.ofEachKind(
+            List<OpenLoopCallerGroup> baseline = OpenLoopCallerGroup.ofEachKind(
                     target, "bystanders", cluster.ids().size() * context.budget() / 2.0);
             kept.register(LEASES, List.of(TTL));
-            List<List<OpenLoopTraffic>> conditions = new ArrayList<>(List.of(baseline));
+            List<List<OpenLoopCallerGroup>> conditions = new ArrayList<>(List.of(baseline));
             disturbances.forEach(
                     disturbance -> conditions.add(Stream.concat(baseline.stream(), disturbance.traffic().stream())
                             .toList()));
@@ -115,7 +115,7 @@ final class IsolationBenchmark {
         }
     }
 
-    private List<LoadResult> run(List<OpenLoopTraffic> traffic, LoadPhases phases) {
+    private List<LoadResult> run(List<OpenLoopCallerGroup> traffic, LoadPhases phases) {
         List<CompletableFuture<LoadResult>> running = traffic.stream()
                 .map(each -> LoadDriver.start(each.callers(), each.perSecond(), phases))
                 .toList();
@@ -130,7 +130,7 @@ final class IsolationBenchmark {
      * @param runs indexed by condition, round and traffic; the undisturbed condition and the well-behaved traffic come first
      */
     private void report(
-            List<OpenLoopTraffic> baseline, List<Disturbance> disturbances, List<List<List<LoadResult>>> runs) {
+            List<OpenLoopCallerGroup> baseline, List<Disturbance> disturbances, List<List<List<LoadResult>>> runs) {
         List<PairedComparison> comparisons = new ArrayList<>();
         for (int i = 0; i < disturbances.size(); i++) {
             String name = disturbances.get(i).name();

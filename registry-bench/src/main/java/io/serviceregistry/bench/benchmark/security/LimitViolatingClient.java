@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.benchmark.security;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.BackgroundThreads;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -28,27 +28,27 @@ import java.util.stream.Collectors;
  * A client that exceeds one limit of a node in the benchmark's own cluster, with a new connection for each call. Records the node's
  * responses and their latencies.
  */
-final class LimitViolatingClient implements LoadCaller {
+final class LimitViolatingClient implements SimulatedLoadClient {
     private static final int READ_TIMEOUT_MILLIS = 35_000; // Longer than any request timeout of a node.
     private static final String SERVED = "HTTP/1.1 200";
 
-    private final LimitViolation violation;
+    private final PortLimitViolation violation;
     private final byte[] bytes;
     private final int port;
-    private final Executor threads = Executors.newCachedThreadPool(BackgroundThreads.named("excess"));
+    private final Executor threads = Executors.newCachedThreadPool(DaemonThreadFactories.named("excess"));
     private final Queue<CompletableFuture<?>> attempts = new ConcurrentLinkedQueue<>();
     private final Map<String, LatencyHistogram> responses = new ConcurrentHashMap<>();
 
-    LimitViolatingClient(LimitViolation violation, RegistryCluster cluster, String node) {
+    LimitViolatingClient(PortLimitViolation violation, RegistryCluster cluster, String node) {
         this.violation = violation;
         this.bytes = violation.bytes.get();
         this.port = violation.isGrpc() ? cluster.listenAddresses(node).get(0).getPort() : cluster.httpPort(node);
     }
 
-    OpenLoopTraffic traffic() {
-        return new OpenLoopTraffic(
+    OpenLoopCallerGroup traffic() {
+        return new OpenLoopCallerGroup(
                 violation.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                Collections.nCopies(OpenLoopTraffic.CALLERS, this),
+                Collections.nCopies(OpenLoopCallerGroup.CALLERS, this),
                 violation.perSecond);
     }
 
@@ -57,7 +57,7 @@ final class LimitViolatingClient implements LoadCaller {
         CompletableFuture<?> attempt = CompletableFuture.runAsync(this::attempt, threads);
         attempts.add(attempt);
         CompletableFuture<?> awaited =
-                violation == LimitViolation.SLOW_HEADERS ? CompletableFuture.completedFuture(true) : attempt;
+                violation == PortLimitViolation.SLOW_HEADERS ? CompletableFuture.completedFuture(true) : attempt;
         var unused = awaited.whenCompleteAsync((done, failure) -> completion.onSuccess(1), threads);
     }
 

@@ -1,9 +1,9 @@
 package io.serviceregistry.bench.benchmark.security;
 
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
-import io.serviceregistry.bench.benchmark.PhaseOptions;
-import io.serviceregistry.bench.cluster.DirectoryTree;
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.benchmark.LoadDurationOptions;
+import io.serviceregistry.bench.cluster.DirectoryDeleter;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         })
 public final class SecurityBenchmarkCommand extends BenchmarkCommand {
     /** Lowest usable rate limit, because a client starts by registering the instances of two services. */
-    private static final int MIN_RATE_LIMIT = 2 * InstanceNames.PER_SERVICE;
+    private static final int MIN_RATE_LIMIT = 2 * InstanceNameGenerator.PER_SERVICE;
 
     enum Part {
         COST,
@@ -47,7 +47,7 @@ public final class SecurityBenchmarkCommand extends BenchmarkCommand {
     private boolean keep;
 
     @Mixin
-    private PhaseOptions phases = new PhaseOptions(30, 2);
+    private LoadDurationOptions phases = new LoadDurationOptions(30, 2);
 
     @Override
     public Integer call() {
@@ -70,7 +70,7 @@ public final class SecurityBenchmarkCommand extends BenchmarkCommand {
         if (keep) {
             println("kept: " + directory);
         } else {
-            DirectoryTree.delete(directory);
+            DirectoryDeleter.delete(directory);
         }
         return 0;
     }

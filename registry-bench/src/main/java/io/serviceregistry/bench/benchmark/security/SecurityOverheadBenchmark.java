@@ -1,12 +1,12 @@
 package io.serviceregistry.bench.benchmark.security;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.Workload;
 import io.serviceregistry.bench.report.PairedComparison;
 import io.serviceregistry.bench.report.PairedComparison.Direction;
@@ -19,9 +19,9 @@ import java.util.List;
  */
 final class SecurityOverheadBenchmark {
     private record Scenario(String name, Workload workload, int callers, ReadMode readMode) {
-        List<LoadCaller> createCallers(LoadTarget target) {
+        List<SimulatedLoadClient> createCallers(LoadTarget target) {
             Workload.Size size = new Workload.Size(callers, 256, 1, 100, readMode, 1);
-            return workload.prepare(target, size, new InstanceNames(name.replace(' ', '-')));
+            return workload.prepare(target, size, new InstanceNameGenerator(name.replace(' ', '-')));
         }
     }
 

@@ -1,15 +1,15 @@
 package io.serviceregistry.bench.benchmark.size;
 
-import io.serviceregistry.bench.benchmark.size.SnapshotObserver.Snapshot;
+import io.serviceregistry.bench.benchmark.size.SnapshotDurationPoller.Snapshot;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.InstancePreloader;
-import io.serviceregistry.bench.load.LoadCaller;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.RegistryLoadTarget;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.Workload;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.bench.report.ResultTable;
@@ -62,7 +62,7 @@ final class SizeBenchmark {
         for (String id : cluster.ids()) {
             row("heap of " + id + " after a collection", "MiB", cluster.jcmd(id).heapBytesInUse() / MEBI);
         }
-        snapshot(perSecond, Math.min(WRITTEN_SERVICES, (instances - 1) / InstanceNames.PER_SERVICE + 1));
+        snapshot(perSecond, Math.min(WRITTEN_SERVICES, (instances - 1) / InstanceNameGenerator.PER_SERVICE + 1));
         List<String> followers =
                 cluster.ids().stream().filter(id -> !id.equals(leader())).toList();
         restart(followers.get(0));
@@ -75,7 +75,7 @@ final class SizeBenchmark {
         progress.accept("registering %,d instances".formatted(instances));
         long start = System.nanoTime();
         try (RegistryLoadTarget target = new RegistryLoadTarget(cluster.addresses(), CONNECTIONS_PER_NODE, TTL, 1)) {
-            long[] leases = InstancePreloader.register(target, new InstanceNames(PREFIX), instances);
+            long[] leases = InstancePreloader.register(target, new InstanceNameGenerator(PREFIX), instances);
             row("registered", "/s", instances / seconds(start));
             renew(target, leases);
         }
@@ -85,10 +85,10 @@ final class SizeBenchmark {
     private void renew(RegistryLoadTarget target, long[] leases) {
         int perMessage = Math.min(100, leases.length);
         int messages = leases.length / perMessage;
-        List<LoadCaller> callers = Workload.RENEW.callers(
+        List<SimulatedLoadClient> callers = Workload.RENEW.callers(
                 target,
                 new Workload.Size(messages, 256, perMessage, 1, LoadTarget.ReadMode.LOCAL, 1),
-                new InstanceNames(PREFIX),
+                new InstanceNameGenerator(PREFIX),
                 leases);
         LoadPhases round = LoadPhases.ofSeconds(0, RENEW_SECONDS);
         LoadDriver.run(callers, messages / RENEW_SECONDS, round);
@@ -106,9 +106,9 @@ final class SizeBenchmark {
     private void snapshot(int perSecond, int services) {
         progress.accept(
                 "sending %d updates per second until the leader has written its next snapshot".formatted(perSecond));
-        InstanceNames names = new InstanceNames(PREFIX);
+        InstanceNameGenerator names = new InstanceNameGenerator(PREFIX);
         Map<Long, Long> latencyByDueTime = new ConcurrentHashMap<>();
-        List<LoadCaller> writers = LoadCaller.copies(WRITERS, call -> {
+        List<SimulatedLoadClient> writers = SimulatedLoadClient.copies(WRITERS, call -> {
             InstanceKey key = InstanceKey.of(names.service(call.number() % services), "i-0");
             return client.async()
                     .update(InstanceUpdate.of(key).withWeight(1 + (int) (call.number() % 1_000)))
@@ -117,7 +117,7 @@ final class SizeBenchmark {
         LoadDriver updates = LoadDriver.startUntilClosed(writers, perSecond);
         Snapshot written;
         try (updates) {
-            written = new SnapshotObserver(cluster.dataDirectory(leader())).awaitNext();
+            written = new SnapshotDurationPoller(cluster.dataDirectory(leader())).awaitNext();
         }
         long start = written.startNanos();
         row("snapshot of the leader", "MiB", written.bytes() / MEBI);

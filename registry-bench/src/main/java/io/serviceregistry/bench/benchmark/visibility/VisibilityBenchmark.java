@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.benchmark.visibility;
 
-import io.serviceregistry.bench.cluster.ClusterRoles;
-import io.serviceregistry.bench.cluster.ClusterRoles.Node;
+import io.serviceregistry.bench.cluster.RaftRoleSnapshot;
+import io.serviceregistry.bench.cluster.RaftRoleSnapshot.Node;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
@@ -16,22 +16,22 @@ final class VisibilityBenchmark {
     private VisibilityBenchmark() {}
 
     /** Runs the benchmark and blocks until it is complete. */
-    static VisibilityReport run(List<String> addresses, VisibilityPlan plan) {
-        ClusterRoles roles = ClusterRoles.await(addresses);
+    static VisibilityReport run(List<String> addresses, VisibilityBenchmarkSettings plan) {
+        RaftRoleSnapshot roles = RaftRoleSnapshot.await(addresses);
         List<Node> nodes = roles.nodes();
         String namespace = "visible-" + Long.toString(System.currentTimeMillis(), 36);
-        VisibilityErrors errors = new VisibilityErrors();
+        VisibilityErrorCollector errors = new VisibilityErrorCollector();
         List<LatencyHistogram> joinLatencies = histogramPerNode(nodes, "told by a watch on ");
         List<LatencyHistogram> expiryLatencies = histogramPerNode(nodes, "lapse told by a watch on ");
         WatchEventTracker joined = new WatchEventTracker("joined", joinLatencies, errors);
         WatchEventTracker left = new WatchEventTracker("left", expiryLatencies, errors);
 
         try (EchoBaseline echo = new EchoBaseline();
-                NamespaceClient client = new NamespaceClient(nodes, namespace);
-                NodeWatches watches = new NodeWatches(nodes, namespace, joined, left)) {
-            RegistrationPhase registrations = new RegistrationPhase(client, plan, joined, errors);
+                AsyncBenchmarkClient client = new AsyncBenchmarkClient(nodes, namespace);
+                PerNodeWatches watches = new PerNodeWatches(nodes, namespace, joined, left)) {
+            RegistrationLatencyBenchmark registrations = new RegistrationLatencyBenchmark(client, plan, joined, errors);
             registrations.run(echo);
-            new ExpiryPhase(client, plan, left, errors).run();
+            new ExpiryLatencyBenchmark(client, plan, left, errors).run();
             Polling.until(
                     EVENT_TIMEOUT,
                     () -> (joined.allReceived() && left.allReceived())
@@ -45,7 +45,7 @@ final class VisibilityBenchmark {
                     expiryLatencies.stream().map(LatencyHistogram::summary).toList(),
                     errors.violations(),
                     errors.failures(),
-                    ClusterRoles.await(addresses).equals(roles));
+                    RaftRoleSnapshot.await(addresses).equals(roles));
         }
     }
 
@@ -58,7 +58,7 @@ final class VisibilityBenchmark {
 
     /** Reports each event that a watch did not receive: as a violation if the watch is still open, and as a failure if it was closed. */
     static void reportMissingEvents(
-            List<Node> nodes, WatchEventTracker changes, Map<Integer, String> ended, VisibilityErrors errors) {
+            List<Node> nodes, WatchEventTracker changes, Map<Integer, String> ended, VisibilityErrorCollector errors) {
         for (int i = 0; i < nodes.size(); i++) {
             String end = ended.get(i);
             for (String instanceId : changes.missing(i)) {

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.benchmark.visibility;
 
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
-import io.serviceregistry.bench.benchmark.PhaseOptions;
+import io.serviceregistry.bench.benchmark.LoadDurationOptions;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.report.RunEnvironment;
 import java.util.List;
@@ -47,11 +47,11 @@ public final class VisibilityCommand extends BenchmarkCommand {
     private boolean json;
 
     @Mixin
-    private PhaseOptions phases = new PhaseOptions(10, 30);
+    private LoadDurationOptions phases = new LoadDurationOptions(10, 30);
 
     @Override
     public Integer call() {
-        VisibilityPlan plan = new VisibilityPlan(rate, phases.get(), pollEvery, lapses);
+        VisibilityBenchmarkSettings plan = new VisibilityBenchmarkSettings(rate, phases.get(), pollEvery, lapses);
 
         if (!addresses.isEmpty()) {
             return run(addresses, plan, RunEnvironment.ofMachine(checkout, checkout));
@@ -61,7 +61,7 @@ public final class VisibilityCommand extends BenchmarkCommand {
         return runOn(cluster, () -> run(cluster.addresses(), plan, environment) == 0);
     }
 
-    private int run(List<String> nodes, VisibilityPlan plan, RunEnvironment environment) {
+    private int run(List<String> nodes, VisibilityBenchmarkSettings plan, RunEnvironment environment) {
         VisibilityReport report = VisibilityBenchmark.run(nodes, plan);
         print(json ? report.json(environment) : environment.text() + report.text());
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.benchmark.visibility;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.report.JsonResults;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.bench.report.ResultTable;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 record VisibilityReport(
         List<LatencyHistogram.Summary> registrations,
         List<LatencyHistogram.Summary> expiries,
-        List<Violation> violations,
+        List<GuaranteeViolation> violations,
         Map<String, Long> failures,
         boolean rolesStayed) {
     VisibilityReport {

@@ -17,7 +17,7 @@ final class WatchEventTracker {
 
     private final String change;
     private final List<LatencyHistogram> watches;
-    private final VisibilityErrors errors;
+    private final VisibilityErrorCollector errors;
     private final Map<String, Expected> expected = new HashMap<>(); // Guarded by this, including its values.
 
     /** An expected event: the earliest time at which it may occur, and which watches have received it. */
@@ -29,7 +29,7 @@ final class WatchEventTracker {
      * @param change the name of the event, for violation messages
      * @param watches the latency histogram of each watch
      */
-    WatchEventTracker(String change, List<LatencyHistogram> watches, VisibilityErrors errors) {
+    WatchEventTracker(String change, List<LatencyHistogram> watches, VisibilityErrorCollector errors) {
         this.change = change;
         this.watches = List.copyOf(watches);
         this.errors = errors;

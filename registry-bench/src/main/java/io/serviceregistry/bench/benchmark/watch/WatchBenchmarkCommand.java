@@ -2,13 +2,13 @@ package io.serviceregistry.bench.benchmark.watch;
 
 import io.grpc.ManagedChannel;
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
-import io.serviceregistry.bench.cluster.ClusterRoles;
 import io.serviceregistry.bench.cluster.Jcmd;
 import io.serviceregistry.bench.cluster.ProcessCpu;
+import io.serviceregistry.bench.cluster.RaftRoleSnapshot;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.GrpcChannels;
-import io.serviceregistry.bench.load.LoadCaller;
 import io.serviceregistry.bench.load.LoadDriver;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.bench.report.ResultTable;
 import io.serviceregistry.client.InstanceKey;
@@ -65,7 +65,7 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
         String settings = "watch: {max-watches: " + Math.min(1_000_000, 3L * watches + 1) + "}\n";
         RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), settings);
         return runOn(cluster, () -> {
-            String id = ClusterRoles.await(cluster.addresses()).nodes().stream()
+            String id = RaftRoleSnapshot.await(cluster.addresses()).nodes().stream()
                     .filter(each -> each.isLeader() == leader)
                     .findFirst()
                     .orElseThrow()
@@ -75,7 +75,7 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
             List<ManagedChannel> channels = channels(cluster.address(id));
             try (RegistryClient client =
                     cluster.client().callDeadline(CALL_DEADLINE).build()) {
-                LoadDriver.preload(LoadCaller.copies(256, call -> register(client, call.number())), instances);
+                LoadDriver.preload(SimulatedLoadClient.copies(256, call -> register(client, call.number())), instances);
                 measureIdle(table, channels, cluster.jcmd(id));
                 measureFanOut(table, channels, client, cluster.process(id).pid());
                 table.row(
@@ -109,9 +109,9 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
     /** Measures the heap usage of a watch that receives no events. */
     private void measureIdle(ResultTable table, List<ManagedChannel> channels, Jcmd jcmd) {
         WatchRequest nothing = WatchRequest.newBuilder().addServices("nothing").build();
-        try (WatchFanOut warm = new WatchFanOut(channels, nothing, channels.size())) {
+        try (WatchFanOutLoad warm = new WatchFanOutLoad(channels, nothing, channels.size())) {
             long before = jcmd.heapBytesInUse();
-            try (WatchFanOut idle = new WatchFanOut(channels, nothing, watches)) {
+            try (WatchFanOutLoad idle = new WatchFanOutLoad(channels, nothing, watches)) {
                 long bytes = jcmd.heapBytesInUse() - before;
                 table.row("heap of an idle watch", "KiB", bytes / 1024.0 / watches);
             }
@@ -121,7 +121,7 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
     private void measureFanOut(ResultTable table, List<ManagedChannel> channels, RegistryClient client, long pid) {
         WatchRequest request = WatchRequest.newBuilder().addServices(SERVICE).build();
         long openedNanos = System.nanoTime();
-        try (WatchFanOut all = new WatchFanOut(channels, request, watches)) {
+        try (WatchFanOutLoad all = new WatchFanOutLoad(channels, request, watches)) {
             table.row("all snapshots of " + instances + " instances", "s", (System.nanoTime() - openedNanos) / 1e9);
             for (int i = 0; i < warmUp; i++) {
                 change(all, client, i, new LatencyHistogram("warm-up"));
@@ -150,7 +150,7 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
      * Makes an update, and returns the nanoseconds from the call until each watch received it, in ascending order. The
      * number makes the update unique, because one that repeats the current value produces no event.
      */
-    private long[] change(WatchFanOut all, RegistryClient client, int number, LatencyHistogram acknowledged) {
+    private long[] change(WatchFanOutLoad all, RegistryClient client, int number, LatencyHistogram acknowledged) {
         LockSupport.parkNanos(5_000_000); // Lets the work of the previous change finish.
         InstanceKey key = InstanceKey.of(SERVICE, "i-%05d".formatted(number % instances));
         InstanceUpdate update =

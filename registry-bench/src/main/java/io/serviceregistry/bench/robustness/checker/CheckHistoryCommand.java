@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.checker;
 
 import io.serviceregistry.bench.robustness.history.ExportedLog;
-import io.serviceregistry.bench.robustness.history.StoredHistory;
+import io.serviceregistry.bench.robustness.history.OperationHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ public final class CheckHistoryCommand implements Callable<Integer> {
     /** Checks a history file alone, or a directory that holds one history and the exported Raft logs of the nodes. */
     public static RobustnessReport check(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
-            return HistoryChecker.of(StoredHistory.read(path), List.of());
+            return HistoryChecker.of(OperationHistory.read(path), List.of());
         }
         List<Path> histories = files(path, HISTORY_SUFFIX);
         if (histories.size() != 1) {
@@ -68,7 +68,7 @@ public final class CheckHistoryCommand implements Callable<Integer> {
         }
         Path archive = path.resolve(ARCHIVE_FILE);
         return HistoryChecker.of(
-                StoredHistory.read(histories.get(0)),
+                OperationHistory.read(histories.get(0)),
                 logs,
                 Files.exists(archive) ? ExportedLog.read(archive).entries() : List.of());
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +25,7 @@ public final class ClientLeaseChecker {
     private final String key;
     private final long ttlNanos;
     private final List<Attempt> attempted = new ArrayList<>();
-    private final List<Violation> violations = new ArrayList<>();
+    private final List<GuaranteeViolation> violations = new ArrayList<>();
     private long renewedNanos;
     private long renewals;
     private long excusedExpiries;
@@ -64,7 +64,7 @@ public final class ClientLeaseChecker {
     /** Records a renewal that found the lease expired or unknown. This is a violation if the client renewed in time. */
     public synchronized void onExpired(long callNanos, long responseNanos, String how) {
         if (renewedInTime(responseNanos)) {
-            violations.add(new Violation(
+            violations.add(new GuaranteeViolation(
                     "NoEarlyExpiry",
                     key + " was " + how + ", as its client learned " + sinceRenewal(responseNanos)
                             + " ms after the last renewal, with a TTL of " + ttlNanos / 1_000_000
@@ -89,7 +89,7 @@ public final class ClientLeaseChecker {
             if (late) {
                 excusedExpiries++;
             } else {
-                violations.add(new Violation(
+                violations.add(new GuaranteeViolation(
                         "NoEarlyExpiry",
                         key + " expired without its client being notified, " + expiries
                                 + " times in total, although a renewal had reached a healthy node within every TTL"));
@@ -138,7 +138,7 @@ public final class ClientLeaseChecker {
     }
 
     /** Returns a violation for each early expiry of the lease. */
-    public synchronized List<Violation> violations() {
+    public synchronized List<GuaranteeViolation> violations() {
         return List.copyOf(violations);
     }
 }

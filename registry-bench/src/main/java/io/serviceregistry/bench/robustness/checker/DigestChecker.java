@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +13,7 @@ public final class DigestChecker {
     private static final int MAX_INDEXES = 20_000; // a node that lags by more is not compared
 
     private final SortedMap<Long, Map<String, String>> digests = new TreeMap<>();
-    private final List<Violation> violations = new ArrayList<>();
+    private final List<GuaranteeViolation> violations = new ArrayList<>();
     private long compared;
 
     /** Records a node's state digest at a log index, and compares it with the digests already recorded for that index. */
@@ -24,7 +24,7 @@ public final class DigestChecker {
                 compared++;
             }
             if (!otherDigest.equals(digest)) {
-                violations.add(new Violation(
+                violations.add(new GuaranteeViolation(
                         "SameDigestAtSameIndex",
                         "at log index " + logIndex + ", " + other + " has the digest " + otherDigest + ", but " + node
                                 + " has " + digest));
@@ -54,7 +54,7 @@ public final class DigestChecker {
     }
 
     /** Returns the digest mismatches found so far. */
-    public synchronized List<Violation> violations() {
+    public synchronized List<GuaranteeViolation> violations() {
         return List.copyOf(violations);
     }
 }

@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.robustness.model.CommandEffect;
-import io.serviceregistry.bench.robustness.model.ModelChange;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
+import io.serviceregistry.bench.robustness.model.ModelCommandResult;
+import io.serviceregistry.bench.robustness.model.ModelInstanceChange;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import io.serviceregistry.proto.log.v1.StateReport;
@@ -21,8 +21,8 @@ import java.util.Map;
  * state digests in the log's consistency check commands. Single-use and not thread-safe.
  */
 final class ExpectedEventCollector implements MergedRaftLog.Visitor {
-    private final List<Violation> violations = new ArrayList<>();
-    private ExpectedEvents truth = new ExpectedEvents(0, Map.of());
+    private final List<GuaranteeViolation> violations = new ArrayList<>();
+    private ExpectedWatchEvents truth = new ExpectedWatchEvents(0, Map.of());
     private long revision;
     private int comparisons;
 
@@ -31,12 +31,12 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
         revision = model.revision();
         Map<InstanceKey, Instance> base = new HashMap<>();
         model.all().forEach(instance -> base.put(instance.getSpec().getKey(), instance));
-        truth = new ExpectedEvents(revision, base);
+        truth = new ExpectedWatchEvents(revision, base);
     }
 
     @Override
-    public void after(ExportedEntry entry, List<CommandEffect> effects, RegistryModel model) {
-        for (CommandEffect effect : effects) {
+    public void after(ExportedEntry entry, List<ModelCommandResult> effects, RegistryModel model) {
+        for (ModelCommandResult effect : effects) {
             if (!effect.changes().isEmpty()) {
                 revision = effect.reported().revision();
                 truth.add(
@@ -54,7 +54,7 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
         revision = model.revision(); // permission changes also advance the revision
     }
 
-    private static WatchEvent event(ModelChange change, long revision) {
+    private static WatchEvent event(ModelInstanceChange change, long revision) {
         WatchEvent.Builder event = WatchEvent.newBuilder()
                 .setKind(
                         change.after().isEmpty()
@@ -76,7 +76,7 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
         List<StateReport> withDigest =
                 reports.stream().filter(StateReport::hasDigest).toList();
         if (withDigest.stream().map(StateReport::getDigest).distinct().count() > 1) {
-            violations.add(new Violation(
+            violations.add(new GuaranteeViolation(
                     "SameDigestAtSameIndex",
                     "entry " + index + " reports diverged state digests: "
                             + withDigest.toString().replaceAll("\\s+", " ")));
@@ -84,7 +84,7 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
     }
 
     /** Returns the collected events, against which watches are checked. */
-    ExpectedEvents expectedEvents() {
+    ExpectedWatchEvents expectedEvents() {
         return truth;
     }
 
@@ -98,7 +98,7 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
         return comparisons;
     }
 
-    List<Violation> violations() {
+    List<GuaranteeViolation> violations() {
         return violations;
     }
 }

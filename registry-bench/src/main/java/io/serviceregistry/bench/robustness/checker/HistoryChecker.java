@@ -1,14 +1,14 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityChecker.SearchResult;
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation;
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceSpecification;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation;
+import io.serviceregistry.bench.robustness.checker.linearizability.ServiceSequentialModel;
 import io.serviceregistry.bench.robustness.checker.linearizability.TimedOperation;
 import io.serviceregistry.bench.robustness.history.ExportedLog;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.bench.robustness.history.HistoryWriter;
-import io.serviceregistry.bench.robustness.history.StoredHistory;
+import io.serviceregistry.bench.robustness.history.OperationHistory;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import java.io.IOException;
@@ -33,12 +33,12 @@ public final class HistoryChecker {
      *
      * @param logs the exported Raft logs of the nodes; if empty, only the checks that need no log are run
      */
-    public static RobustnessReport of(StoredHistory history, List<ExportedLog> logs) throws IOException {
+    public static RobustnessReport of(OperationHistory history, List<ExportedLog> logs) throws IOException {
         return of(history, logs, List.of());
     }
 
-    /** Like {@link #of(StoredHistory, List)}, with the committed entries that were archived during the run. */
-    static RobustnessReport of(StoredHistory history, List<ExportedLog> logs, List<ExportedEntry> archive)
+    /** Like {@link #of(OperationHistory, List)}, with the committed entries that were archived during the run. */
+    static RobustnessReport of(OperationHistory history, List<ExportedLog> logs, List<ExportedEntry> archive)
             throws IOException {
         HistoryChecker check = new HistoryChecker();
         check.count(history);
@@ -63,7 +63,7 @@ public final class HistoryChecker {
         return check.report;
     }
 
-    private void count(StoredHistory history) {
+    private void count(OperationHistory history) {
         Map<HistoryOp.Kind, Map<String, Integer>> kinds = new TreeMap<>();
         for (HistoryOp op : history.operations()) {
             String outcome = op.isSuccess()
@@ -80,7 +80,7 @@ public final class HistoryChecker {
     }
 
     /** Runs only the linearizability search, and returns its violations. */
-    static List<Violation> linearizabilityViolations(List<HistoryOp> operations) {
+    static List<GuaranteeViolation> linearizabilityViolations(List<HistoryOp> operations) {
         HistoryChecker check = new HistoryChecker();
         check.checkLinearizability(operations);
         return check.report.violations();
@@ -98,8 +98,8 @@ public final class HistoryChecker {
         int parts = 0;
         int largest = 0;
         for (var part : HistoryPartitioner.of(operations).entrySet()) {
-            List<TimedOperation<ServiceOperation>> calls = part.getValue();
-            SearchResult<ServiceOperation> finding = ServiceSpecification.check(calls, MAX_SEARCH_STEPS);
+            List<TimedOperation<LinearizabilityOperation>> calls = part.getValue();
+            SearchResult<LinearizabilityOperation> finding = ServiceSequentialModel.check(calls, MAX_SEARCH_STEPS);
             parts++;
             largest = Math.max(largest, calls.size());
             tries += finding.steps();
@@ -120,8 +120,8 @@ public final class HistoryChecker {
         report.count("  search steps", tries);
     }
 
-    private void replay(StoredHistory history, MergedRaftLog log) throws IOException {
-        ResponseChecker responses = new ResponseChecker(history.operations());
+    private void replay(OperationHistory history, MergedRaftLog log) throws IOException {
+        ResponseOrderChecker responses = new ResponseOrderChecker(history.operations());
         LeaseExpiryChecker leases = new LeaseExpiryChecker(history.operations());
         ExpectedEventCollector truth = new ExpectedEventCollector();
         RegistryModel model = log.replay(List.of(responses, leases, truth));
@@ -145,8 +145,8 @@ public final class HistoryChecker {
         report.count("wrong expirations", countViolations("NoEarlyExpiry"));
     }
 
-    private void checkWatches(StoredHistory history, ExpectedEventCollector logged) throws IOException {
-        ExpectedEvents truth = logged.expectedEvents();
+    private void checkWatches(OperationHistory history, ExpectedEventCollector logged) throws IOException {
+        ExpectedWatchEvents truth = logged.expectedEvents();
         int before = report.violations().size();
         int deliveries = 0;
         int older = 0;

@@ -1,13 +1,13 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation;
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation.Condition;
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation.Content;
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation.ObservedInstance;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Condition;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Content;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.ObservedInstance;
 import io.serviceregistry.bench.robustness.checker.linearizability.TimedOperation;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
-import io.serviceregistry.bench.robustness.model.InstanceName;
-import io.serviceregistry.bench.robustness.model.ServiceName;
+import io.serviceregistry.bench.robustness.model.ModelInstanceKey;
+import io.serviceregistry.bench.robustness.model.ModelServiceKey;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.EffectiveStatus;
@@ -45,9 +45,9 @@ final class HistoryPartitioner {
     private static final Set<String> MODELED_REASONS =
             Set.of("", "INSTANCE_EXISTS", "LEASE_REPLACED", "LEASE_UNKNOWN", "INSTANCE_NOT_FOUND", "REVISION_MISMATCH");
 
-    private final Map<Long, InstanceName> instanceByLease = new HashMap<>();
-    private final SortedMap<ServiceName, List<TimedOperation<ServiceOperation>>> services = new TreeMap<>();
-    private final Set<ServiceName> unsupported = new TreeSet<>();
+    private final Map<Long, ModelInstanceKey> instanceByLease = new HashMap<>();
+    private final SortedMap<ModelServiceKey, List<TimedOperation<LinearizabilityOperation>>> services = new TreeMap<>();
+    private final Set<ModelServiceKey> unsupported = new TreeSet<>();
 
     private HistoryPartitioner(List<HistoryOp> operations) {
         operations.forEach(this::indexLeases);
@@ -57,9 +57,9 @@ final class HistoryPartitioner {
     }
 
     /** Returns the partitions of a history, keyed by service or instance name. */
-    static SortedMap<String, List<TimedOperation<ServiceOperation>>> of(List<HistoryOp> operations) {
+    static SortedMap<String, List<TimedOperation<LinearizabilityOperation>>> of(List<HistoryOp> operations) {
         HistoryPartitioner partitions = new HistoryPartitioner(operations);
-        SortedMap<String, List<TimedOperation<ServiceOperation>>> parts = new TreeMap<>();
+        SortedMap<String, List<TimedOperation<LinearizabilityOperation>>> parts = new TreeMap<>();
         partitions.services.forEach((service, calls) -> {
             if (!partitions.unsupported.contains(service)) {
                 partitions.split(service, calls, parts);
@@ -69,12 +69,12 @@ final class HistoryPartitioner {
     }
 
     private void split(
-            ServiceName service,
-            List<TimedOperation<ServiceOperation>> calls,
-            SortedMap<String, List<TimedOperation<ServiceOperation>>> parts) {
+            ModelServiceKey service,
+            List<TimedOperation<LinearizabilityOperation>> calls,
+            SortedMap<String, List<TimedOperation<LinearizabilityOperation>>> parts) {
         boolean whole =
                 calls.stream().anyMatch(call -> call.operation().instanceId().isEmpty());
-        for (TimedOperation<ServiceOperation> call : calls) {
+        for (TimedOperation<LinearizabilityOperation> call : calls) {
             String part = whole
                     ? service.toString()
                     : service + "/" + call.operation().instanceId().orElseThrow();
@@ -87,7 +87,7 @@ final class HistoryPartitioner {
         if (op.isSuccess() && op.response() instanceof RegisterResponse registered) {
             instanceByLease.put(
                     registered.getLeaseId(),
-                    InstanceName.of(op.register().getInstance().getKey()));
+                    ModelInstanceKey.of(op.register().getInstance().getKey()));
         } else if (op.isSuccess() && op.response() instanceof GetInstanceResponse got) {
             indexLeases(got.getInstance());
         } else if (op.isSuccess() && op.response() instanceof DiscoverResponse found) {
@@ -96,7 +96,7 @@ final class HistoryPartitioner {
     }
 
     private void indexLeases(Instance instance) {
-        InstanceName name = InstanceName.of(instance.getSpec().getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(instance.getSpec().getKey());
         instanceByLease.put(instance.getLeaseId(), name);
         if (instance.getHeld() || instance.hasOverride() || instance.getSpec().getChecksCount() > 0) {
             unsupported.add(name.service());
@@ -120,7 +120,7 @@ final class HistoryPartitioner {
                 Map<String, ObservedInstance> seen = op.isSuccess()
                         ? Map.of(key.getInstanceId(), seen(((GetInstanceResponse) op.response()).getInstance()))
                         : Map.of();
-                add(op, service(key), new ServiceOperation.Read(seen, true, Optional.of(key.getInstanceId())));
+                add(op, service(key), new LinearizabilityOperation.Read(seen, true, Optional.of(key.getInstanceId())));
             }
             case DISCOVER -> discover(op);
             case LIST -> {} // spans several services
@@ -138,7 +138,7 @@ final class HistoryPartitioner {
         add(
                 op,
                 service(key),
-                new ServiceOperation.Register(
+                new LinearizabilityOperation.Register(
                         key.getInstanceId(),
                         new Content(
                                 text(request.getInstance().getMetadataMap()),
@@ -166,12 +166,12 @@ final class HistoryPartitioner {
             }
         }
         for (long leaseId : op.renew().getLeaseIdsList()) {
-            InstanceName name = instanceByLease.get(leaseId);
+            ModelInstanceKey name = instanceByLease.get(leaseId);
             if (name != null) {
                 add(
                         op,
                         name.service(),
-                        new ServiceOperation.Renew(name.id(), leaseId, statuses.getOrDefault(leaseId, "")));
+                        new LinearizabilityOperation.Renew(name.id(), leaseId, statuses.getOrDefault(leaseId, "")));
             }
         }
     }
@@ -183,7 +183,7 @@ final class HistoryPartitioner {
         add(
                 op,
                 service(request.getKey()),
-                new ServiceOperation.Update(
+                new LinearizabilityOperation.Update(
                         request.getKey().getInstanceId(),
                         request.getLeaseId(),
                         request.getExpectedRevision(),
@@ -204,7 +204,7 @@ final class HistoryPartitioner {
         add(
                 op,
                 service(request.getKey()),
-                new ServiceOperation.Deregister(
+                new LinearizabilityOperation.Deregister(
                         request.getKey().getInstanceId(),
                         request.getLeaseId(),
                         completed,
@@ -221,12 +221,12 @@ final class HistoryPartitioner {
                 && op.discover().getPreferredZone().isEmpty()
                 && op.discover().getPageToken().isEmpty()
                 && response.getNextPageToken().isEmpty();
-        ServiceName service = InstanceName.ofService(
+        ModelServiceKey service = ModelInstanceKey.ofService(
                 op.discover().getNamespace(), op.discover().getService());
-        add(op, service, new ServiceOperation.Read(seen, complete, Optional.empty()));
+        add(op, service, new LinearizabilityOperation.Read(seen, complete, Optional.empty()));
     }
 
-    private void add(HistoryOp op, ServiceName service, ServiceOperation operation) {
+    private void add(HistoryOp op, ModelServiceKey service, LinearizabilityOperation operation) {
         boolean indeterminate = op.isIndeterminate() || op.record().getReason().equals("REQUEST_TOO_OLD");
         services.computeIfAbsent(service, none -> new ArrayList<>())
                 .add(new TimedOperation<>(
@@ -244,8 +244,8 @@ final class HistoryPartitioner {
                 instance.getHeld());
     }
 
-    private static ServiceName service(InstanceKey key) {
-        return InstanceName.of(key).service();
+    private static ModelServiceKey service(InstanceKey key) {
+        return ModelInstanceKey.of(key).service();
     }
 
     private static String text(Map<String, String> metadata) {

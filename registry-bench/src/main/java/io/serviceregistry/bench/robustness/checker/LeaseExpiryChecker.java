@@ -1,11 +1,11 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
-import io.serviceregistry.bench.robustness.model.CommandEffect;
-import io.serviceregistry.bench.robustness.model.InstanceName;
-import io.serviceregistry.bench.robustness.model.LoggedPosition;
-import io.serviceregistry.bench.robustness.model.ModelChange;
+import io.serviceregistry.bench.robustness.model.ModelCommandResult;
+import io.serviceregistry.bench.robustness.model.ModelInstanceChange;
+import io.serviceregistry.bench.robustness.model.ModelInstanceKey;
+import io.serviceregistry.bench.robustness.model.ModelLogPosition;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
@@ -29,7 +29,7 @@ import java.util.TreeMap;
  * Checks that leases expire neither early nor late: in registry time according to the Raft log, and in real time according to the client
  * history.
  *
- * <p>Expiries are taken from the model, which matches the nodes as long as {@link ResponseChecker} finds no wrong read. The last renewal of
+ * <p>Expiries are taken from the model, which matches the nodes as long as {@link ResponseOrderChecker} finds no wrong read. The last renewal of
  * each lease and the grace period are tracked here independently of the model. Single-use and not thread-safe.
  */
 public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
@@ -58,14 +58,14 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     }
 
     /** A lease expiry found in the log, which is checked against real time after the replay. */
-    private record Expiry(long leaseId, String name, long ttlMillis, LoggedPosition place) {}
+    private record Expiry(long leaseId, String name, long ttlMillis, ModelLogPosition place) {}
 
     private final List<HistoryOp> operations;
     private final Map<Long, LeaseState> leases = new HashMap<>();
     private final List<Expiry> expiries = new ArrayList<>();
     private final List<Long> lateness = new ArrayList<>();
     private final List<Long> termStartsMillis = new ArrayList<>();
-    private final List<Violation> violations = new ArrayList<>();
+    private final List<GuaranteeViolation> violations = new ArrayList<>();
     private long graceMillis;
     private long graceUntilMillis;
     private long renewals;
@@ -95,15 +95,15 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     }
 
     @Override
-    public void after(ExportedEntry entry, List<CommandEffect> effects, RegistryModel model) {
-        for (CommandEffect effect : effects) {
+    public void after(ExportedEntry entry, List<ModelCommandResult> effects, RegistryModel model) {
+        for (ModelCommandResult effect : effects) {
             if (effect.executed()) {
                 track(effect, entry.getTerm(), model.nowMillis());
             }
         }
     }
 
-    private void track(CommandEffect effect, long term, long nowMillis) {
+    private void track(ModelCommandResult effect, long term, long nowMillis) {
         LoggedCommand command = effect.command();
         if (command.hasBeginTerm() && command.getBeginTerm().getProposerTerm() == term) {
             graceUntilMillis = nowMillis + graceMillis;
@@ -129,14 +129,14 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
                 }
             }
         }
-        for (ModelChange change : effect.changes()) {
+        for (ModelInstanceChange change : effect.changes()) {
             if (isExpiry(change)) {
                 expired(change.before().map(Instance::getLeaseId).orElse(0L), effect.position(), nowMillis);
             }
         }
     }
 
-    private static boolean isExpiry(ModelChange change) {
+    private static boolean isExpiry(ModelInstanceChange change) {
         boolean was = change.before()
                 .filter(before -> before.getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED)
                 .isPresent();
@@ -145,7 +145,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
                         || change.reason() == ChangeReason.CHANGE_REASON_EXPIRED);
     }
 
-    private void expired(long leaseId, LoggedPosition place, long nowMillis) {
+    private void expired(long leaseId, ModelLogPosition place, long nowMillis) {
         LeaseState tracked = leases.get(leaseId);
         if (tracked == null) {
             violated("NoEarlyExpiry", "lease " + leaseId + " expired at " + place + ", but was never granted");
@@ -182,9 +182,9 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     }
 
     /** Runs the final checks on the model that the replay produced, and returns all violations. */
-    public List<Violation> finish(RegistryModel model) {
+    public List<GuaranteeViolation> finish(RegistryModel model) {
         for (LeaseRecord lease : model.leases()) {
-            boolean expired = model.find(InstanceName.of(lease.getKey()))
+            boolean expired = model.find(ModelInstanceKey.of(lease.getKey()))
                     .filter(instance -> instance.getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED)
                     .isPresent();
             long due = model.expiresAtMillis(lease);
@@ -202,17 +202,17 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
 
     /** Checks that no client observed a lease expiry less than one TTL of real time after the last preceding renewal was sent. */
     private void checkRealTime() {
-        NavigableMap<LoggedPosition, Long> seen = firstSeen();
-        Map<Long, NavigableMap<LoggedPosition, Long>> renewed = new HashMap<>();
+        NavigableMap<ModelLogPosition, Long> seen = firstSeen();
+        Map<Long, NavigableMap<ModelLogPosition, Long>> renewed = new HashMap<>();
         for (HistoryOp op : operations) {
             if (op.isSuccess() && op.response() instanceof RegisterResponse registered) {
                 renewed.computeIfAbsent(registered.getLeaseId(), lease -> new TreeMap<>())
-                        .put(ResponseChecker.position(op), op.callNanos());
+                        .put(ResponseOrderChecker.position(op), op.callNanos());
             } else if (op.isSuccess() && op.response() instanceof RenewResponse renewals) {
                 for (Renewal one : renewals.getRenewalsList()) {
                     if (isAlive(one)) {
                         renewed.computeIfAbsent(one.getLeaseId(), lease -> new TreeMap<>())
-                                .merge(ResponseChecker.position(op), op.callNanos(), Math::max);
+                                .merge(ResponseOrderChecker.position(op), op.callNanos(), Math::max);
                     }
                 }
             }
@@ -234,11 +234,11 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     }
 
     /** Maps each log position in a response to the earliest time at which a client received that position or a later one. */
-    private NavigableMap<LoggedPosition, Long> firstSeen() {
-        NavigableMap<LoggedPosition, Long> returns = new TreeMap<>();
+    private NavigableMap<ModelLogPosition, Long> firstSeen() {
+        NavigableMap<ModelLogPosition, Long> returns = new TreeMap<>();
         operations.stream()
                 .filter(HistoryOp::isOk)
-                .forEach(op -> returns.merge(ResponseChecker.position(op), op.returnNanos(), Math::min));
+                .forEach(op -> returns.merge(ResponseOrderChecker.position(op), op.returnNanos(), Math::min));
         long earliest = Long.MAX_VALUE;
         for (var entry : returns.descendingMap().entrySet()) {
             earliest = Math.min(earliest, entry.getValue());
@@ -259,8 +259,8 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
      * accepted.
      */
     private void checkFencing() {
-        Map<Long, InstanceName> instanceByLease = new HashMap<>();
-        Map<InstanceName, List<Grant>> grants = new HashMap<>();
+        Map<Long, ModelInstanceKey> instanceByLease = new HashMap<>();
+        Map<ModelInstanceKey, List<Grant>> grants = new HashMap<>();
         List<HistoryOp> registered = operations.stream()
                 .filter(op -> op.isSuccess() && op.kind() == HistoryOp.Kind.REGISTER)
                 .sorted(Comparator.comparingLong(HistoryOp::returnNanos))
@@ -270,7 +270,8 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
                 .sorted(Comparator.comparingLong(HistoryOp::callNanos))
                 .toList();
         for (HistoryOp op : registered) {
-            InstanceName name = InstanceName.of(op.register().getInstance().getKey());
+            ModelInstanceKey name =
+                    ModelInstanceKey.of(op.register().getInstance().getKey());
             long leaseId = ((RegisterResponse) op.response()).getLeaseId();
             if (instanceByLease.put(leaseId, name) != null) {
                 violated("FencedAfterReplacement", "lease " + leaseId + " was granted twice, to " + name);
@@ -290,7 +291,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
                         op.describe() + ": lease " + response.getLeaseId() + " was granted after " + newest);
             }
             for (long leaseId : acceptedLeases(op)) {
-                InstanceName name = instanceByLease.get(leaseId);
+                ModelInstanceKey name = instanceByLease.get(leaseId);
                 if (name != null) {
                     grants.getOrDefault(name, List.of()).stream()
                             .filter(grant -> grant.leaseId() > leaseId && grant.returnNanos() < op.callNanos())
@@ -335,7 +336,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
 
     private void violated(String promise, String what) {
         if (violations.size() < MAX_VIOLATIONS) {
-            violations.add(new Violation(promise, what));
+            violations.add(new GuaranteeViolation(promise, what));
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.robustness.history.ExportedLog;
-import io.serviceregistry.bench.robustness.model.CommandEffect;
+import io.serviceregistry.bench.robustness.model.ModelCommandResult;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
@@ -28,14 +28,14 @@ public record MergedRaftLog(
         List<SnapshotRecord> state,
         List<ExportedEntry> entries,
         List<ExportedEntry> uncommitted,
-        List<Violation> violations) {
+        List<GuaranteeViolation> violations) {
     /** A callback that receives each entry while the log is replayed on the model. */
     public interface Visitor {
         /** Called with the initial model, before the first entry is applied. */
         default void begin(RegistryModel model) {}
 
         /** Called after an entry is applied, with the effects of its commands. */
-        void after(ExportedEntry entry, List<CommandEffect> effects, RegistryModel model);
+        void after(ExportedEntry entry, List<ModelCommandResult> effects, RegistryModel model);
     }
 
     /**
@@ -83,18 +83,18 @@ public record MergedRaftLog(
         }
         List<ExportedEntry> uncommitted = new ArrayList<>();
         votes.tailMap(committed + 1).values().forEach(here -> uncommitted.addAll(here.keySet()));
-        List<Violation> violations = checkLogMatching(logs, entries);
+        List<GuaranteeViolation> violations = checkLogMatching(logs, entries);
         if (fromStart) {
             firstLoss(archive, entries).ifPresent(violations::add);
         }
         return new MergedRaftLog(fromStart ? List.of() : longest.state(), entries, uncommitted, violations);
     }
 
-    private static Optional<Violation> firstLoss(List<ExportedEntry> archive, List<ExportedEntry> merged) {
+    private static Optional<GuaranteeViolation> firstLoss(List<ExportedEntry> archive, List<ExportedEntry> merged) {
         return archive.stream()
                 .filter(entry -> entry.getIndex() >= merged.size() || !entry.equals(merged.get((int) entry.getIndex())))
                 .findFirst()
-                .map(entry -> new Violation(
+                .map(entry -> new GuaranteeViolation(
                         "AckedMeansDurable",
                         "entry " + entry.getIndex() + " of term " + entry.getTerm()
                                 + " was committed, but a majority no longer has it"));
@@ -109,8 +109,8 @@ public record MergedRaftLog(
     }
 
     /** Checks Raft's log matching property: if two logs have the same entry at an index, all their earlier entries are equal too. */
-    private static List<Violation> checkLogMatching(List<ExportedLog> logs, List<ExportedEntry> merged) {
-        List<Violation> violations = new ArrayList<>();
+    private static List<GuaranteeViolation> checkLogMatching(List<ExportedLog> logs, List<ExportedEntry> merged) {
+        List<GuaranteeViolation> violations = new ArrayList<>();
         long first = merged.isEmpty() ? 0 : merged.get(0).getIndex();
         for (ExportedLog log : logs) {
             ExportedEntry differing = null;
@@ -121,7 +121,7 @@ public record MergedRaftLog(
                 }
                 boolean same = merged.get((int) offset).equals(entry);
                 if (same && differing != null) {
-                    violations.add(new Violation(
+                    violations.add(new GuaranteeViolation(
                             "SingleLeaderPerTerm",
                             log.node() + " has an entry " + differing.getIndex() + " of term "
                                     + differing.getTerm()
@@ -150,7 +150,7 @@ public record MergedRaftLog(
         RegistryModel model = state.isEmpty() ? new RegistryModel() : new RegistryModel(state);
         visitors.forEach(visitor -> visitor.begin(model));
         for (ExportedEntry entry : entries) {
-            List<CommandEffect> effects = List.of();
+            List<ModelCommandResult> effects = List.of();
             if (entry.hasEntry()) {
                 effects = model.apply(entry.getIndex(), entry.getTerm(), entry.getEntry());
             } else {

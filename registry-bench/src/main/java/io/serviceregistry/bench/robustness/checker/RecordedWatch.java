@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.checker;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.history.proto.WatchPiece;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
@@ -16,11 +16,11 @@ import java.util.List;
  * @param steps the updates that the watch delivered
  * @param deliveries the number of responses received
  */
-record RecordedWatch(int id, WatchRequest request, List<WatchStep> steps, int deliveries) {
+record RecordedWatch(int id, WatchRequest request, List<DeliveredWatchUpdate> steps, int deliveries) {
     static RecordedWatch of(int id, List<WatchPiece> pieces) throws IOException {
         WatchRequest request = WatchRequest.getDefaultInstance();
-        WatchStepAssembler assembly = new WatchStepAssembler();
-        List<WatchStep> steps = new ArrayList<>();
+        WatchUpdateAssembler assembly = new WatchUpdateAssembler();
+        List<DeliveredWatchUpdate> steps = new ArrayList<>();
         int deliveries = 0;
         try {
             for (WatchPiece piece : pieces) {
@@ -44,7 +44,7 @@ record RecordedWatch(int id, WatchRequest request, List<WatchStep> steps, int de
     }
 
     /** Checks this watch against the expected events, and returns the violations. */
-    List<Violation> check(ExpectedEvents truth) {
+    List<GuaranteeViolation> check(ExpectedWatchEvents truth) {
         return WatchChecker.of("watch " + id, request, truth).check(steps);
     }
 }

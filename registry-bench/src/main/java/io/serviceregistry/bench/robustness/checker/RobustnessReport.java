@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class RobustnessReport {
     private record Count(String name, String value) {}
 
     private final List<Count> counts = new ArrayList<>();
-    private final List<Violation> violations = new ArrayList<>();
+    private final List<GuaranteeViolation> violations = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private final List<String> undecided = new ArrayList<>();
 
@@ -32,10 +32,10 @@ public final class RobustnessReport {
     }
 
     public void violated(String guarantee, String description) {
-        violations.add(new Violation(guarantee, description));
+        violations.add(new GuaranteeViolation(guarantee, description));
     }
 
-    public void addAll(Collection<Violation> found) {
+    public void addAll(Collection<GuaranteeViolation> found) {
         violations.addAll(found);
     }
 
@@ -60,7 +60,7 @@ public final class RobustnessReport {
         other.undecided.forEach(what -> skip("UNDECIDED " + what));
     }
 
-    public List<Violation> violations() {
+    public List<GuaranteeViolation> violations() {
         return List.copyOf(violations);
     }
 

@@ -3,7 +3,7 @@ package io.serviceregistry.bench.robustness.checker;
 import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.TokenUse.Kind;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
-import io.serviceregistry.bench.robustness.history.StoredHistory;
+import io.serviceregistry.bench.robustness.history.OperationHistory;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.LongSummaryStatistics;
@@ -35,7 +35,7 @@ final class TokenRevocationChecker {
     private final RobustnessReport report;
     private int withoutQuorum;
 
-    TokenRevocationChecker(StoredHistory history, RobustnessReport report) {
+    TokenRevocationChecker(OperationHistory history, RobustnessReport report) {
         this.report = report;
         for (HistoryOp op : history.operations()) {
             if (op.isSuccess() && !op.kind().isWrite() && op.isLinearizable()) {

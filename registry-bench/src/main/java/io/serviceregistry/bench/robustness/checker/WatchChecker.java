@@ -1,9 +1,9 @@
 package io.serviceregistry.bench.robustness.checker;
 
-import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.robustness.checker.ExpectedEvents.Replay;
-import io.serviceregistry.bench.robustness.checker.ExpectedEvents.Replay.Transition;
-import io.serviceregistry.bench.robustness.model.InstanceName;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
+import io.serviceregistry.bench.robustness.checker.ExpectedWatchEvents.Replay;
+import io.serviceregistry.bench.robustness.checker.ExpectedWatchEvents.Replay.Transition;
+import io.serviceregistry.bench.robustness.model.ModelInstanceKey;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
@@ -28,14 +28,15 @@ public final class WatchChecker {
 
     private final String name;
     private final Predicate<Instance> matches;
-    private final ExpectedEvents expectedEvents;
+    private final ExpectedWatchEvents expectedEvents;
     private final Replay replay;
-    private final List<Violation> violations = new ArrayList<>();
+    private final List<GuaranteeViolation> violations = new ArrayList<>();
     private long position;
 
     /** Returns a checker for the namespace, services and filter of a watch request. Selectors are not supported. */
-    public static WatchChecker of(String name, WatchRequest request, ExpectedEvents expectedEvents) {
-        String namespace = InstanceName.ofService(request.getNamespace(), "").namespace();
+    public static WatchChecker of(String name, WatchRequest request, ExpectedWatchEvents expectedEvents) {
+        String namespace =
+                ModelInstanceKey.ofService(request.getNamespace(), "").namespace();
         return new WatchChecker(
                 name,
                 instance -> {
@@ -53,7 +54,7 @@ public final class WatchChecker {
      *
      * @param matches tests whether an existing instance matches the watch
      */
-    WatchChecker(String name, Predicate<Instance> matches, ExpectedEvents expectedEvents) {
+    WatchChecker(String name, Predicate<Instance> matches, ExpectedWatchEvents expectedEvents) {
         this.name = name;
         this.matches = matches;
         this.expectedEvents = expectedEvents;
@@ -62,21 +63,21 @@ public final class WatchChecker {
     }
 
     /** Checks the steps that the watch delivered, and returns the violations. */
-    public List<Violation> check(List<WatchStep> steps) {
-        for (WatchStep step : steps.subList(countStepsBefore(expectedEvents, steps), steps.size())) {
+    public List<GuaranteeViolation> check(List<DeliveredWatchUpdate> steps) {
+        for (DeliveredWatchUpdate step : steps.subList(countStepsBefore(expectedEvents, steps), steps.size())) {
             if (violations.size() >= MAX_VIOLATIONS) {
                 break;
             }
             long to = step.toRevision();
             if (to > position && Math.min(position, startRevision(step)) < expectedEvents.baseRevision()) {
                 moveTo(to); // not checked, because it starts before the retained log
-            } else if (step instanceof WatchStep.Synced synced) {
+            } else if (step instanceof DeliveredWatchUpdate.Synced synced) {
                 synced(synced);
-            } else if (step instanceof WatchStep.Resumed resumed) {
+            } else if (step instanceof DeliveredWatchUpdate.Resumed resumed) {
                 moveTo(resumed.toRevision());
-            } else if (step instanceof WatchStep.Changed changed) {
+            } else if (step instanceof DeliveredWatchUpdate.Changed changed) {
                 changed(changed);
-            } else if (step instanceof WatchStep.Bookmark bookmark) {
+            } else if (step instanceof DeliveredWatchUpdate.Bookmark bookmark) {
                 bookmark(bookmark);
             }
         }
@@ -84,18 +85,19 @@ public final class WatchChecker {
     }
 
     /** Returns the number of leading watch steps that precede the retained log, and therefore cannot be checked. */
-    static int countStepsBefore(ExpectedEvents expectedEvents, List<WatchStep> steps) {
+    static int countStepsBefore(ExpectedWatchEvents expectedEvents, List<DeliveredWatchUpdate> steps) {
         return (int) steps.stream()
                 .takeWhile(step -> step.toRevision() < expectedEvents.baseRevision()
-                        || (step instanceof WatchStep.Changed && step.toRevision() == expectedEvents.baseRevision()))
+                        || (step instanceof DeliveredWatchUpdate.Changed
+                                && step.toRevision() == expectedEvents.baseRevision()))
                 .count();
     }
 
-    private static long startRevision(WatchStep step) {
-        return step instanceof WatchStep.Changed changed ? changed.fromRevision() : step.toRevision();
+    private static long startRevision(DeliveredWatchUpdate step) {
+        return step instanceof DeliveredWatchUpdate.Changed changed ? changed.fromRevision() : step.toRevision();
     }
 
-    private void synced(WatchStep.Synced synced) {
+    private void synced(DeliveredWatchUpdate.Synced synced) {
         if (moveTo(synced.toRevision())) {
             Map<InstanceKey, Instance> expected = new HashMap<>();
             replay.state().forEach((key, instance) -> {
@@ -121,7 +123,7 @@ public final class WatchChecker {
         return true;
     }
 
-    private void bookmark(WatchStep.Bookmark bookmark) {
+    private void bookmark(DeliveredWatchUpdate.Bookmark bookmark) {
         if (bookmark.toRevision() < position) {
             violated("Ordered", "a bookmark at " + bookmark.toRevision() + " after " + position);
             return;
@@ -138,7 +140,7 @@ public final class WatchChecker {
         position = toRevision;
     }
 
-    private void changed(WatchStep.Changed changed) {
+    private void changed(DeliveredWatchUpdate.Changed changed) {
         if (changed.fromRevision() < position || changed.toRevision() <= changed.fromRevision()) {
             violated(
                     "Ordered",
@@ -155,7 +157,7 @@ public final class WatchChecker {
         }
     }
 
-    private void checkEvents(WatchStep.Changed changed, List<Transition> transitions) {
+    private void checkEvents(DeliveredWatchUpdate.Changed changed, List<Transition> transitions) {
         List<WatchEvent> expected = new ArrayList<>();
         transitions.forEach(transition -> event(transition, transition.before()).ifPresent(expected::add));
         if (!expected.equals(changed.events())) {
@@ -166,7 +168,7 @@ public final class WatchChecker {
         }
     }
 
-    private void coalesced(WatchStep.Changed changed, Map<InstanceKey, WatchEvent> expected) {
+    private void coalesced(DeliveredWatchUpdate.Changed changed, Map<InstanceKey, WatchEvent> expected) {
         Map<InstanceKey, WatchEvent> received = new HashMap<>();
         for (WatchEvent event : changed.events()) {
             if (received.put(event.getKey(), normalize(event)) != null) {
@@ -256,6 +258,6 @@ public final class WatchChecker {
     }
 
     private void violated(String promise, String what) {
-        violations.add(new Violation(promise, name + ": " + what));
+        violations.add(new GuaranteeViolation(promise, name + ": " + what));
     }
 }

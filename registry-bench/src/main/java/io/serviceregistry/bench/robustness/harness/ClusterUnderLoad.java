@@ -1,13 +1,13 @@
 package io.serviceregistry.bench.robustness.harness;
 
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.load.BackgroundThreads;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
-import io.serviceregistry.bench.robustness.inject.FaultEnvironment;
-import io.serviceregistry.bench.robustness.inject.FaultTarget;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
+import io.serviceregistry.bench.robustness.inject.FaultInjectionEnvironment;
+import io.serviceregistry.bench.robustness.inject.FaultTargetCluster;
 import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
-import io.serviceregistry.bench.robustness.workload.LogFiller;
+import io.serviceregistry.bench.robustness.workload.RaftLogFiller;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A cluster of node processes with a running workload, into which faults can be injected. */
-public final class ClusterUnderLoad extends MonitoredCluster implements FaultTarget {
+public final class ClusterUnderLoad extends MonitoredCluster implements FaultTargetCluster {
     /** The interval between certificate renewals. */
     private static final Duration CERTIFICATE_RENEWAL = Duration.ofSeconds(10);
 
@@ -30,25 +30,25 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
      */
     private static final Duration CONNECTION_AGE = Duration.ofSeconds(15);
 
-    private final ScheduledExecutorService renewer = BackgroundThreads.timer("certificates");
+    private final ScheduledExecutorService renewer = DaemonThreadFactories.timer("certificates");
     private final Consumer<String> progress;
-    private final FaultEnvironment environment;
+    private final FaultInjectionEnvironment environment;
     private final Set<String> faulty = ConcurrentHashMap.newKeySet();
     private final Set<String> down = ConcurrentHashMap.newKeySet();
-    private final List<Violation> unexpectedExits = new ArrayList<>();
-    private final FaultWorkload workload;
+    private final List<GuaranteeViolation> unexpectedExits = new ArrayList<>();
+    private final FaultTestWorkload workload;
 
     /**
      * @param environment the network, clocks and disks on which the nodes run
      */
-    ClusterUnderLoad(RobustnessPlan plan, FaultEnvironment environment, Consumer<String> progress) {
+    ClusterUnderLoad(FaultTestSettings plan, FaultInjectionEnvironment environment, Consumer<String> progress) {
         super(planned(plan, environment), SLOW_POLL);
         this.progress = progress;
         this.environment = environment;
-        this.workload = new FaultWorkload(plan, cluster(), faulty);
+        this.workload = new FaultTestWorkload(plan, cluster(), faulty);
     }
 
-    private static RegistryCluster planned(RobustnessPlan plan, FaultEnvironment environment) {
+    private static RegistryCluster planned(FaultTestSettings plan, FaultInjectionEnvironment environment) {
         RegistryCluster cluster = plan.newCluster(environment.site());
         if (plan.has(Mode.HTTP_WRITERS)) {
             cluster.withHttp().withSettings(id -> ConcurrentHttpWriters.SETTINGS);
@@ -71,7 +71,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
         workload.start(calls().get(0), progress);
     }
 
-    FaultWorkload workload() {
+    FaultTestWorkload workload() {
         return workload;
     }
 
@@ -99,11 +99,11 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
 
     @Override
     public void growLog() {
-        LogFiller.write(cluster());
+        RaftLogFiller.write(cluster());
     }
 
     @Override
-    public FaultEnvironment environment() {
+    public FaultInjectionEnvironment environment() {
         return environment;
     }
 
@@ -111,7 +111,7 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
      * Waits until all nodes are ready, agree on the leader, and have applied every entry that was known to be committed at the time of the
      * call.
      *
-     * @return empty on success, or the problem if a node has exited or {@link Polling#TIMEOUT} has elapsed
+     * @return empty on success, or the problem if a node has exited or {@code Polling.TIMEOUT} has elapsed
      */
     Optional<String> awaitHealth() {
         long goal =
@@ -135,13 +135,13 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
     }
 
     /** Returns the violations found so far, without checking the recorded history. */
-    public List<Violation> violations() {
-        List<Violation> violations = workload.violations();
+    public List<GuaranteeViolation> violations() {
+        List<GuaranteeViolation> violations = workload.violations();
         violations.addAll(digests().violations());
         for (String node : nodes()) {
             if (!down.contains(node) && !process(node).isAlive()) {
                 down.add(node);
-                unexpectedExits.add(new Violation(
+                unexpectedExits.add(new GuaranteeViolation(
                         "Availability",
                         node + " exited unexpectedly with code "
                                 + process(node).exitCode().orElse(-1)));

@@ -1,21 +1,21 @@
 package io.serviceregistry.bench.robustness.harness;
 
 import io.serviceregistry.bench.cluster.ClusterCertificates;
-import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
 import io.serviceregistry.testkit.Polling;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** A scenario that injects faults into a cluster under the recorded workload, and checks the history afterwards. */
-public abstract class FaultScenario extends Scenario {
+public abstract class FaultScenario extends RobustnessScenario {
     private final FaultSchedule.Factory factory;
 
     @SuppressWarnings("NullAway.Init") // created after the schedule has set up the network, clocks and disks
     protected ClusterUnderLoad cluster;
 
-    protected FaultScenario(RobustnessPlan plan, FaultSchedule.Factory factory) {
+    protected FaultScenario(FaultTestSettings plan, FaultSchedule.Factory factory) {
         super(plan);
         this.factory = factory;
     }
@@ -78,7 +78,7 @@ public abstract class FaultScenario extends Scenario {
         if (report.isClean()) {
             verifyNodes();
         }
-        List<Violation> found = cluster.violations();
+        List<GuaranteeViolation> found = cluster.violations();
         found.removeAll(Set.copyOf(report.violations()));
         report.addAll(found);
     }
@@ -97,7 +97,7 @@ public abstract class FaultScenario extends Scenario {
         }
         if (!plan.has(Mode.LIGHT_LOAD)) {
             // A lease whose renewal was lost in the last fault expires within one TTL.
-            Polling.sleep(FaultWorkload.LONGEST_TTL.plusSeconds(1));
+            Polling.sleep(FaultTestWorkload.LONGEST_TTL.plusSeconds(1));
         }
         load().finish();
         // After this wait, every node has applied all acknowledged writes, so its local state must contain them.

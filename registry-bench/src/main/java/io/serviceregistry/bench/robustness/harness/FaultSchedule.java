@@ -3,7 +3,7 @@ package io.serviceregistry.bench.robustness.harness;
 import io.serviceregistry.bench.robustness.inject.ClockFaults;
 import io.serviceregistry.bench.robustness.inject.DiskFaults;
 import io.serviceregistry.bench.robustness.inject.FakeWallClocks;
-import io.serviceregistry.bench.robustness.inject.FaultEnvironment;
+import io.serviceregistry.bench.robustness.inject.FaultInjectionEnvironment;
 import io.serviceregistry.bench.robustness.inject.FaultType;
 import io.serviceregistry.bench.robustness.inject.NetworkFaults;
 import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
@@ -27,7 +27,7 @@ import java.util.Optional;
 public record FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLeader, boolean allowsOverlap) {
     /** Creates a fault schedule, and adds the network, clocks or disks that its faults need to the environment. */
     public interface Factory {
-        FaultSchedule create(FaultEnvironment environment);
+        FaultSchedule create(FaultInjectionEnvironment environment);
     }
 
     public FaultSchedule {
@@ -85,7 +85,7 @@ public record FaultSchedule(List<FaultType> kinds, int faults, boolean targetsLe
     }
 
     /** Returns a schedule of {@code faults} faults, drawn from all types that this machine supports. */
-    public static Factory storm(RobustnessPlan plan, int faults) {
+    public static Factory storm(FaultTestSettings plan, int faults) {
         return environment -> {
             List<FaultType> kinds = new ArrayList<>(ProcessFaults.ALL);
             if (environment.checkAvailable("slow and failing disks", Strace.unavailableReason())) {

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.harness;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.bench.robustness.checker.DigestChecker;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
@@ -30,13 +30,13 @@ public class MonitoredCluster implements AutoCloseable {
     private final RegistryCluster cluster;
     private final Duration pollInterval;
     private final ScheduledExecutorService timer =
-            Executors.newScheduledThreadPool(2, BackgroundThreads.named("watch"));
+            Executors.newScheduledThreadPool(2, DaemonThreadFactories.named("watch"));
     private final Map<String, SingleNodeClient> calls = new ConcurrentHashMap<>();
     private final DigestChecker digests = new DigestChecker();
     private volatile ClusterStatusPoller poller;
     private boolean closed; // guarded by this
 
-    public MonitoredCluster(RobustnessPlan plan) {
+    public MonitoredCluster(FaultTestSettings plan) {
         this(plan.newCluster(NodeEnvironment.LOOPBACK), FAST_POLL);
     }
 

@@ -1,20 +1,20 @@
 package io.serviceregistry.bench.robustness.harness;
 
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
-import io.serviceregistry.bench.robustness.checker.ResponseChecker;
+import io.serviceregistry.bench.robustness.checker.ResponseOrderChecker;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
-import io.serviceregistry.bench.robustness.history.StoredHistory;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
+import io.serviceregistry.bench.robustness.history.OperationHistory;
 import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
 import io.serviceregistry.bench.robustness.workload.ConcurrentReaders;
+import io.serviceregistry.bench.robustness.workload.ContendedServiceNames;
 import io.serviceregistry.bench.robustness.workload.HistoryRecorder;
 import io.serviceregistry.bench.robustness.workload.RandomNodeHttpClient;
 import io.serviceregistry.bench.robustness.workload.RandomOperationClient;
 import io.serviceregistry.bench.robustness.workload.ResumingWatcher;
-import io.serviceregistry.bench.robustness.workload.RotatingServices;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.bench.robustness.workload.TokenRevocationWorkload;
 import io.serviceregistry.proto.v1.InstanceFilter;
@@ -70,9 +70,9 @@ public final class RecordedWorkload implements AutoCloseable {
     private final List<RandomOperationClient> largeWriters = new ArrayList<>();
     private final Map<String, ConcurrentReaders> readers = new LinkedHashMap<>();
     private final List<ResumingWatcher> watchers = new ArrayList<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool(BackgroundThreads.named("client"));
-    private final ScheduledExecutorService readTimer = BackgroundThreads.timer("read");
-    private final ScheduledExecutorService watchTimer = BackgroundThreads.timer("watch");
+    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreadFactories.named("client"));
+    private final ScheduledExecutorService readTimer = DaemonThreadFactories.timer("read");
+    private final ScheduledExecutorService watchTimer = DaemonThreadFactories.timer("watch");
     private boolean largeWritersStarted;
     private volatile boolean writesLargeEntries;
     private volatile boolean suspended;
@@ -84,7 +84,7 @@ public final class RecordedWorkload implements AutoCloseable {
      * @param faulty the live set of nodes that are currently affected by a fault
      */
     RecordedWorkload(
-            RobustnessPlan plan,
+            FaultTestSettings plan,
             RegistryCluster cluster,
             Function<String, SingleNodeClient> connect,
             Set<String> faulty,
@@ -99,12 +99,12 @@ public final class RecordedWorkload implements AutoCloseable {
                 ? Optional.of(
                         new TokenRevocationWorkload(all, cluster.operator().token(), history, seeds.split()))
                 : Optional.empty();
-        List<RotatingServices> services = new ArrayList<>(List.of(new RotatingServices("mixed", 3)));
+        List<ContendedServiceNames> services = new ArrayList<>(List.of(new ContendedServiceNames("mixed", 3)));
         for (int i = 0; i < (plan.has(Mode.LIGHT_LOAD) ? LIGHT_CLIENTS : CLIENTS); i++) {
             add(all, services.get(0), THINK, seeds);
         }
         for (String node : nodes) {
-            RotatingServices ofNode = new RotatingServices("through-" + node, 1);
+            ContendedServiceNames ofNode = new ContendedServiceNames("through-" + node, 1);
             services.add(ofNode);
             for (int i = 0; i < (plan.has(Mode.LIGHT_LOAD) ? 1 : CLIENTS_PER_NODE); i++) {
                 add(List.of(connect.apply(node)), ofNode, PER_NODE_THINK.dividedBy(plan.pace()), seeds);
@@ -129,12 +129,12 @@ public final class RecordedWorkload implements AutoCloseable {
                 : Optional.empty();
         for (int i = 1; i <= LARGE_WRITERS; i++) {
             largeWriters.add(new RandomOperationClient(
-                    clients.size() + i, all, new RotatingServices("large", 1), READ, history, seeds.split()));
+                    clients.size() + i, all, new ContendedServiceNames("large", 1), READ, history, seeds.split()));
         }
     }
 
     private void add(
-            List<SingleNodeClient> nodes, RotatingServices services, Duration maxThink, SplittableRandom seeds) {
+            List<SingleNodeClient> nodes, ContendedServiceNames services, Duration maxThink, SplittableRandom seeds) {
         clients.add(new RandomOperationClient(clients.size() + 1, nodes, services, maxThink, history, seeds.split()));
     }
 
@@ -248,10 +248,10 @@ public final class RecordedWorkload implements AutoCloseable {
     }
 
     /** Returns the real-time order violations in the history so far, which can be checked while the nodes are running. */
-    List<Violation> realTimeViolations() {
+    List<GuaranteeViolation> realTimeViolations() {
         Unchecked.run(history::flush);
-        return ResponseChecker.realTimeViolations(
-                Unchecked.get(() -> StoredHistory.read(file)).operations());
+        return ResponseOrderChecker.realTimeViolations(
+                Unchecked.get(() -> OperationHistory.read(file)).operations());
     }
 
     /**

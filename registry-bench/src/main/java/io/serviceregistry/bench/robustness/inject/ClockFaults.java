@@ -19,7 +19,7 @@ public final class ClockFaults {
 
     private ClockFaults() {}
 
-    private static InjectedFault jump(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static InjectedFault jump(FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         victims.forEach(node -> {
             // Log-uniform, so that jumps of seconds are as likely as jumps of days.
             long seconds = (long) Math.pow(10, random.nextDouble(MAX_DIGITS));

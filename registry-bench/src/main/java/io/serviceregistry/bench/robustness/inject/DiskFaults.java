@@ -46,19 +46,20 @@ public final class DiskFaults {
     }
 
     /** Delays each fsync of the Raft log by 0.2 to 1 s. */
-    private static InjectedFault delayFsync(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static InjectedFault delayFsync(FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         target.markFaulty(victims.get(0));
         String delay = "inject=fdatasync:delay_enter=" + random.nextInt(200_000, 1_000_000);
         Strace slow = Strace.attach(target.process(victims.get(0)).pid(), "-e", "trace=fdatasync", "-e", delay);
         return InjectedFault.of(FaultType.randomDuration(3_000, 8_000, random), slow::close);
     }
 
-    private static InjectedFault failFsync(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static InjectedFault failFsync(FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         return failing(target, victims.get(0), "-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EIO:when=1");
     }
 
     /** Fails each write to the open log segment with ENOSPC. */
-    private static InjectedFault failLogWrites(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static InjectedFault failLogWrites(
+            FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         String log = openLog(target.dataDirectory(victims.get(0))).toString();
         return failing(
                 target,
@@ -71,7 +72,7 @@ public final class DiskFaults {
                 "inject=write,pwrite64:error=ENOSPC");
     }
 
-    private static InjectedFault failing(FaultTarget target, String node, String... options) {
+    private static InjectedFault failing(FaultTargetCluster target, String node, String... options) {
         target.markFaulty(node);
         target.expectExit(node);
         return fatal(target, node, Strace.attach(target.process(node).pid(), options)::close);
@@ -81,7 +82,7 @@ public final class DiskFaults {
      * Returns a fault that must make the node exit with {@link #DISK_FAILED}. The node only notices it on a write, so it must not be
      * partitioned.
      */
-    private static InjectedFault fatal(FaultTarget target, String node, Runnable undo) {
+    private static InjectedFault fatal(FaultTargetCluster target, String node, Runnable undo) {
         return new InjectedFault(Duration.ofSeconds(1), () -> {
             Polling.until(EXIT_TIMEOUT, () -> !target.process(node).isAlive());
             undo.run();
@@ -95,7 +96,7 @@ public final class DiskFaults {
         });
     }
 
-    private static Optional<String> checkExitCode(FaultTarget target, String node) {
+    private static Optional<String> checkExitCode(FaultTargetCluster target, String node) {
         OptionalInt code = target.process(node).exitCode();
         if (code.isEmpty()) {
             target.process(node).kill();

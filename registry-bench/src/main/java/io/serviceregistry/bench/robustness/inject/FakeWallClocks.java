@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.robustness.inject;
 
-import io.serviceregistry.bench.cluster.DirectoryTree;
+import io.serviceregistry.bench.cluster.DirectoryDeleter;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.SystemCommand;
 import io.serviceregistry.testkit.Unchecked;
@@ -58,7 +58,7 @@ public final class FakeWallClocks implements NodeEnvironment {
             return Optional.of(String.valueOf(e.getMessage()));
         } finally {
             if (directory != null) {
-                DirectoryTree.delete(directory);
+                DirectoryDeleter.delete(directory);
             }
         }
     }

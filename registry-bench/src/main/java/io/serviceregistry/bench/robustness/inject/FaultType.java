@@ -39,7 +39,7 @@ public record FaultType(
     @FunctionalInterface
     public interface Injector {
         /** Injects the fault into the given nodes, and returns a handle for healing it. */
-        InjectedFault inject(FaultTarget target, List<String> victims, RandomGenerator random);
+        InjectedFault inject(FaultTargetCluster target, List<String> victims, RandomGenerator random);
     }
 
     static FaultType of(String description, VictimScope scope, Injector injector) {

@@ -58,7 +58,7 @@ public final class NetworkFaults {
     private NetworkFaults() {}
 
     private interface Disruption {
-        void disrupt(FaultTarget target, List<String> victims, RandomGenerator random);
+        void disrupt(FaultTargetCluster target, List<String> victims, RandomGenerator random);
     }
 
     /** Returns a network fault that lasts 1 to 8 s, and is healed by clearing the firewall rules of all nodes. */
@@ -86,7 +86,8 @@ public final class NetworkFaults {
         });
     }
 
-    private static void fromOthers(FaultTarget target, List<String> nodes, BiConsumer<String, String> breakLink) {
+    private static void fromOthers(
+            FaultTargetCluster target, List<String> nodes, BiConsumer<String, String> breakLink) {
         for (String node : nodes) {
             target.markFaulty(node);
             target.nodes().stream()
@@ -95,14 +96,14 @@ public final class NetworkFaults {
         }
     }
 
-    private static void cut(FaultTarget target, String from, String to) {
+    private static void cut(FaultTargetCluster target, String from, String to) {
         target.markFaulty(from);
         target.markFaulty(to);
         target.network().block(from, to);
     }
 
     /** Splits the cluster into two halves, with one bridge node that can still reach both. */
-    private static void bridge(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static void bridge(FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         int half = victims.size() / 2;
         List<String> shuffled = SeededShuffle.shuffled(victims, random);
         for (String one : shuffled.subList(0, half)) {
@@ -117,7 +118,7 @@ public final class NetworkFaults {
      * Connects each of five nodes only to its two neighbours, which forms a ring of overlapping majorities. With three nodes, cuts one
      * link.
      */
-    private static void ring(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static void ring(FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         List<String> ring = SeededShuffle.shuffled(victims, random);
         int size = ring.size();
         for (int i = 0; i < size; i++) {
@@ -133,7 +134,7 @@ public final class NetworkFaults {
     }
 
     /** Repeatedly partitions and reconnects a node, switching every 0.2 to 1 s. */
-    private static InjectedFault flap(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static InjectedFault flap(FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         for (int i = 0; i < FLAPS; i++) {
             partition(true, true).disrupt(target, victims, random);
             Polling.sleep(FaultType.randomDuration(200, 1_000, random));
@@ -143,7 +144,7 @@ public final class NetworkFaults {
         return InjectedFault.of(Duration.ZERO, () -> {});
     }
 
-    private static InjectedFault slow(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static InjectedFault slow(FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         String node = victims.get(0);
         List<String> others = new ArrayList<>(target.nodes());
         others.remove(node);

@@ -35,7 +35,7 @@ public final class PowerCuts {
     private PowerCuts() {}
 
     /** Cuts the power of the nodes at the same instant. Healing the returned fault restarts them. */
-    public static InjectedFault cut(FaultTarget target, List<String> nodes, RandomGenerator random) {
+    public static InjectedFault cut(FaultTargetCluster target, List<String> nodes, RandomGenerator random) {
         nodes.forEach(target::markFaulty);
         nodes.forEach(target::expectExit);
         target.environment()
@@ -47,7 +47,7 @@ public final class PowerCuts {
     /**
      * Cuts the power of the leader, then of all followers as soon as one has voted. A node that had not fsynced its vote could vote again.
      */
-    private static InjectedFault cutAfterVote(FaultTarget target, List<String> leader, RandomGenerator random) {
+    private static InjectedFault cutAfterVote(FaultTargetCluster target, List<String> leader, RandomGenerator random) {
         List<String> followers =
                 target.nodes().stream().filter(node -> !leader.contains(node)).toList();
         Map<String, FileTime> votes = votes(target, followers);
@@ -58,7 +58,7 @@ public final class PowerCuts {
     }
 
     /** Returns the last modification time of each node's Raft term and vote file. */
-    private static Map<String, FileTime> votes(FaultTarget target, List<String> nodes) {
+    private static Map<String, FileTime> votes(FaultTargetCluster target, List<String> nodes) {
         Map<String, FileTime> times = new HashMap<>();
         for (String node : nodes) {
             try (Stream<Path> files =

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.inject;
 
-import io.serviceregistry.bench.cluster.DirectoryTree;
-import io.serviceregistry.bench.robustness.storage.UnsyncedWrites;
+import io.serviceregistry.bench.cluster.DirectoryDeleter;
+import io.serviceregistry.bench.robustness.storage.TornWriteSimulator;
 import io.serviceregistry.testkit.Polling;
 import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.SystemCommand;
@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Each disk is an ext4 image on one shared file system in memory. A cut first freezes the shared file system, which stops all disks at
  * the same instant: the nodes continue to write to the page cache, but no fsync returns. The frozen images therefore hold everything that
- * was synced. Their copies become the disks, and {@link UnsyncedWrites} adds a random subset of the other sectors. Two mount options keep
+ * was synced. Their copies become the disks, and {@link TornWriteSimulator} adds a random subset of the other sectors. Two mount options keep
  * the kernel from syncing on its own: the journal is committed only every five minutes, and a file that replaces another is not flushed
  * early.
  *
@@ -69,7 +69,7 @@ public final class PowerLossDisks implements AutoCloseable {
                 disks.cut(Map.of(), new SplittableRandom(0));
                 return Optional.empty();
             } finally {
-                DirectoryTree.delete(trial);
+                DirectoryDeleter.delete(trial);
             }
         } catch (IOException | IllegalStateException | UncheckedIOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -112,8 +112,8 @@ public final class PowerLossDisks implements AutoCloseable {
         freezeAndKill(nodes);
         try {
             for (String nodeId : new TreeSet<>(nodes.keySet())) {
-                UnsyncedWrites unsynced =
-                        UnsyncedWrites.read(disk(nodeId), syncedAt.getOrDefault(nodeId, FileTime.fromMillis(0)));
+                TornWriteSimulator unsynced =
+                        TornWriteSimulator.read(disk(nodeId), syncedAt.getOrDefault(nodeId, FileTime.fromMillis(0)));
                 unmount(disk(nodeId));
                 Files.delete(image(nodeId));
                 SystemCommand.run("cp --sparse=always " + frozenCopy(nodeId) + ' ' + image(nodeId));

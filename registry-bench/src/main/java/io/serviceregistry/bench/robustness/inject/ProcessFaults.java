@@ -65,7 +65,8 @@ public final class ProcessFaults {
     }
 
     /** Kills and restarts the current leader three times, at intervals shorter than a node's startup time. */
-    private static InjectedFault killRepeatedly(FaultTarget target, List<String> victims, RandomGenerator random) {
+    private static InjectedFault killRepeatedly(
+            FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         for (int i = 0; i < REPEATED_KILLS; i++) {
             String node = target.leader().orElseGet(() -> victims.get(random.nextInt(victims.size())));
             target.kill(List.of(node));

@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
-import io.serviceregistry.bench.robustness.model.CommandEffect.ResponseInfo;
+import io.serviceregistry.bench.robustness.model.ModelCommandResult.ResponseInfo;
 import io.serviceregistry.bench.robustness.model.ModelState.RequestKey;
 import io.serviceregistry.proto.log.v1.ClientRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * starts and ends.
  */
 record LeaseModel(
-        ModelState state, ModelChangeSet changes, SelfPreservationModel preservation, HealthCheckModel checks) {
+        ModelState state, ModelChangeCollector changes, SelfPreservationModel preservation, HealthCheckModel checks) {
     Outcome renew(RenewLeases command) {
         if (command.getRightsBefore() != 0 && state.access.getRevision() >= command.getRightsBefore()) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_PERMISSION_CHANGED);
@@ -43,7 +43,7 @@ record LeaseModel(
         }
         renewed.getRecoveredList().stream()
                 .flatMap(recovered -> Stream.ofNullable(state.leases.get(recovered)))
-                .map(lease -> InstanceName.of(lease.getKey()).service())
+                .map(lease -> ModelInstanceKey.of(lease.getKey()).service())
                 .distinct()
                 .forEach(this::releaseIfRecovered);
         return Outcome.newBuilder().setRenewed(renewed).build();
@@ -58,7 +58,7 @@ record LeaseModel(
     }
 
     private void recover(LeaseRecord lease, Renewed.Builder renewed) {
-        InstanceName name = InstanceName.of(lease.getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
         InstanceRecord instance = state.instance(name);
         if (instance.hasLapsedAtMillis()) {
             changes.modify(instance.toBuilder().clearLapsedAtMillis(), ChangeReason.CHANGE_REASON_RECOVERED);
@@ -72,11 +72,11 @@ record LeaseModel(
             return ModelOutcomes.DONE;
         }
         preservation.evictOld();
-        SortedSet<ServiceName> affected = new TreeSet<>();
+        SortedSet<ModelServiceKey> affected = new TreeSet<>();
         SortedSet<String> zones = new TreeSet<>();
         for (LeaseRef seen : command.getLeasesList()) {
             findIfNotRenewed(seen).filter(this::expireIfDue).ifPresent(lease -> {
-                InstanceName name = InstanceName.of(lease.getKey());
+                ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
                 affected.add(name.service());
                 zones.add(state.instance(name).getSpec().getZone());
             });
@@ -99,7 +99,7 @@ record LeaseModel(
         return ModelOutcomes.DONE;
     }
 
-    private void preserve(ServiceName service, long requiredAlive) {
+    private void preserve(ModelServiceKey service, long requiredAlive) {
         touchExpired(service);
         preservation.activate(service, requiredAlive);
     }
@@ -110,7 +110,7 @@ record LeaseModel(
     }
 
     private boolean expireIfDue(LeaseRecord lease) {
-        InstanceName name = InstanceName.of(lease.getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
         InstanceRecord instance = state.instance(name);
         if (instance.hasLapsedAtMillis() || state.expiresAt(lease) > state.nowMillis) {
             return false;
@@ -123,7 +123,7 @@ record LeaseModel(
     }
 
     private void removeIfDue(LeaseRecord lease) {
-        InstanceName name = InstanceName.of(lease.getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
         InstanceRecord instance = state.instance(name);
         InstanceSpec spec = instance.getSpec();
         if (instance.hasLapsedAtMillis()
@@ -137,7 +137,7 @@ record LeaseModel(
         if (command.getProposerTerm() == state.term && state.startedTerm == state.term) {
             for (long leaseId : command.getLeaseIdsList()) {
                 LeaseRecord lease = state.leases.get(leaseId);
-                if (lease != null && checks.isDue(state.instance(InstanceName.of(lease.getKey())))) {
+                if (lease != null && checks.isDue(state.instance(ModelInstanceKey.of(lease.getKey())))) {
                     removeUnlessPreserved(lease);
                 }
             }
@@ -146,7 +146,7 @@ record LeaseModel(
     }
 
     private void removeUnlessPreserved(LeaseRecord lease) {
-        InstanceName name = InstanceName.of(lease.getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
         if (!preservation.isActive(name.service())) {
             changes.touch(name, ChangeReason.CHANGE_REASON_EXPIRED);
             preservation.removed(lease.getLeaseId());
@@ -154,7 +154,7 @@ record LeaseModel(
         }
     }
 
-    Outcome release(ServiceName service) {
+    Outcome release(ModelServiceKey service) {
         if (!preservation.isActive(service)) {
             return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_SERVICE_NOT_HELD);
         }
@@ -164,16 +164,16 @@ record LeaseModel(
     }
 
     /** Returns the instances of a service that have a recorded lease expiry and have not been removed. */
-    private List<InstanceRecord> expiredInstances(ServiceName service) {
+    private List<InstanceRecord> expiredInstances(ModelServiceKey service) {
         return preservation.of(service).stream()
                 .flatMap(expiry -> Stream.ofNullable(state.leases.get(expiry.getLeaseId())))
-                .map(lease -> state.instance(InstanceName.of(lease.getKey())))
+                .map(lease -> state.instance(ModelInstanceKey.of(lease.getKey())))
                 .toList();
     }
 
-    private void touchExpired(ServiceName service) {
+    private void touchExpired(ModelServiceKey service) {
         for (InstanceRecord instance : expiredInstances(service)) {
-            changes.touch(InstanceName.of(instance.getSpec().getKey()), ChangeReason.CHANGE_REASON_HELD);
+            changes.touch(ModelInstanceKey.of(instance.getSpec().getKey()), ChangeReason.CHANGE_REASON_HELD);
             if (instance.getModifiedRevision() != changes.revisionAfter()) {
                 changes.modify(instance.toBuilder(), ChangeReason.CHANGE_REASON_HELD);
             }
@@ -184,7 +184,7 @@ record LeaseModel(
      * Ends a service's self-preservation if enough instances are alive again, and restarts the removal delay of its
      * expired instances.
      */
-    void releaseIfRecovered(ServiceName service) {
+    void releaseIfRecovered(ModelServiceKey service) {
         if (preservation.hasRecovered(service)) {
             for (InstanceRecord instance : expiredInstances(service)) {
                 changes.modify(

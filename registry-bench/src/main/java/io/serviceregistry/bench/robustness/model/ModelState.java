@@ -58,13 +58,13 @@ final class ModelState {
     ClusterSettings settings = DEFAULTS;
     AccessRecord access = AccessRecord.getDefaultInstance();
 
-    final NavigableMap<ServiceName, NavigableMap<String, InstanceRecord>> services = new TreeMap<>();
-    final SortedMap<ServiceName, Long> modified = new TreeMap<>();
+    final NavigableMap<ModelServiceKey, NavigableMap<String, InstanceRecord>> services = new TreeMap<>();
+    final SortedMap<ModelServiceKey, Long> modified = new TreeMap<>();
     final SortedMap<Long, LeaseRecord> leases = new TreeMap<>();
-    final SortedMap<Long, InstanceName> replaced = new TreeMap<>();
-    final SortedMap<ModelOverrideScope, ModelOverride> overrides = new TreeMap<>();
+    final SortedMap<Long, ModelInstanceKey> replaced = new TreeMap<>();
+    final SortedMap<ModelOverrideScope, ModelStatusOverride> overrides = new TreeMap<>();
     final SortedMap<Long, LapseRecord> lapses = new TreeMap<>();
-    final SortedMap<ServiceName, HoldRecord> holds = new TreeMap<>();
+    final SortedMap<ModelServiceKey, HoldRecord> holds = new TreeMap<>();
     final SortedMap<String, GrantRecord> grants = new TreeMap<>();
     final SortedMap<String, ClientRecord> clients = new TreeMap<>();
     final NavigableMap<RequestKey, RequestRecord> requests = new TreeMap<>();
@@ -83,22 +83,22 @@ final class ModelState {
         return services.values().stream().mapToInt(Map::size).sum();
     }
 
-    int sizeOf(ServiceName service) {
+    int sizeOf(ModelServiceKey service) {
         return services.getOrDefault(service, new TreeMap<>()).size();
     }
 
-    Optional<InstanceRecord> find(InstanceName name) {
+    Optional<InstanceRecord> find(ModelInstanceKey name) {
         NavigableMap<String, InstanceRecord> members = services.get(name.service());
         return members == null ? Optional.empty() : Optional.ofNullable(members.get(name.id()));
     }
 
     void put(InstanceRecord instance) {
-        InstanceName name = InstanceName.of(instance.getSpec().getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(instance.getSpec().getKey());
         services.computeIfAbsent(name.service(), none -> new TreeMap<>()).put(name.id(), instance);
         modified.put(name.service(), instance.getModifiedRevision());
     }
 
-    void remove(InstanceName name, long atRevision) {
+    void remove(ModelInstanceKey name, long atRevision) {
         NavigableMap<String, InstanceRecord> members = services.get(name.service());
         if (members != null && members.remove(name.id()) != null) {
             modified.put(name.service(), atRevision);
@@ -109,12 +109,12 @@ final class ModelState {
         }
     }
 
-    static ServiceName serviceOf(LapseRecord lapse) {
-        return new ServiceName(lapse.getNamespace(), lapse.getService());
+    static ModelServiceKey serviceOf(LapseRecord lapse) {
+        return new ModelServiceKey(lapse.getNamespace(), lapse.getService());
     }
 
-    static ServiceName serviceOf(HoldRecord hold) {
-        return new ServiceName(hold.getNamespace(), hold.getService());
+    static ModelServiceKey serviceOf(HoldRecord hold) {
+        return new ModelServiceKey(hold.getNamespace(), hold.getService());
     }
 
     static RequestKey keyOf(RequestRecord request) {
@@ -131,20 +131,20 @@ final class ModelState {
             case HEADER -> load(record.getHeader());
             case SERVICE ->
                 modified.put(
-                        new ServiceName(
+                        new ModelServiceKey(
                                 record.getService().getNamespace(),
                                 record.getService().getService()),
                         record.getService().getModifiedRevision());
             case INSTANCE -> {
-                InstanceName name =
-                        InstanceName.of(record.getInstance().getSpec().getKey());
+                ModelInstanceKey name =
+                        ModelInstanceKey.of(record.getInstance().getSpec().getKey());
                 services.computeIfAbsent(name.service(), none -> new TreeMap<>())
                         .put(name.id(), record.getInstance());
             }
             case LEASE -> leases.put(record.getLease().getLeaseId(), record.getLease());
             case OVERRIDE -> {
                 var override = record.getOverride();
-                load(new ModelOverride(
+                load(new ModelStatusOverride(
                         ModelOverrideScope.of(override.getKey()),
                         override.getStatus(),
                         override.getReason(),
@@ -153,7 +153,7 @@ final class ModelState {
             }
             case WIDE_OVERRIDE -> {
                 var override = record.getWideOverride();
-                load(new ModelOverride(
+                load(new ModelStatusOverride(
                         ModelOverrideScope.of(override.getScope()),
                         override.getStatus(),
                         override.getReason(),
@@ -167,7 +167,7 @@ final class ModelState {
             case REPLACED_LEASE ->
                 replaced.put(
                         record.getReplacedLease().getLeaseId(),
-                        InstanceName.of(record.getReplacedLease().getKey()));
+                        ModelInstanceKey.of(record.getReplacedLease().getKey()));
             case ACCESS -> access = record.getAccess();
             case GRANT -> grants.put(record.getGrant().getWho(), record.getGrant());
             case AGREEMENT, DEED, END -> {}
@@ -175,7 +175,7 @@ final class ModelState {
         }
     }
 
-    private void load(ModelOverride intent) {
+    private void load(ModelStatusOverride intent) {
         overrides.put(intent.scope(), intent);
     }
 
@@ -194,7 +194,7 @@ final class ModelState {
     }
 
     /** Returns an instance that must exist. */
-    InstanceRecord instance(InstanceName name) {
+    InstanceRecord instance(ModelInstanceKey name) {
         return find(name).orElseThrow(() -> new IllegalStateException("a lease without its instance " + name));
     }
 

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Models the commands that set, clear and expire status overrides. */
-record OverrideModel(ModelState state, ModelChangeSet changes, ReadModel reads) {
+record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel reads) {
     private static final int MAX_WIDE = 1_000;
 
-    Outcome set(ModelOverride override) {
+    Outcome set(ModelStatusOverride override) {
         boolean isNew = !state.overrides.containsKey(override.scope());
         boolean wide = override.scope().isWide();
         long alike = state.overrides.keySet().stream()
@@ -46,13 +46,13 @@ record OverrideModel(ModelState state, ModelChangeSet changes, ReadModel reads) 
                         instance.getSpec().getKey(), instance.getSpec().getZone()))
                 .toList();
         List<Instance> viewsBefore = members.stream().map(reads::withoutLease).toList();
-        List<Optional<ModelOverride>> overridesBefore =
+        List<Optional<ModelStatusOverride>> overridesBefore =
                 members.stream().map(reads::effectiveOverride).toList();
         change.run();
         for (int i = 0; i < members.size(); i++) {
             InstanceRecord instance = members.get(i);
             if (!reads.effectiveOverride(instance).equals(overridesBefore.get(i))) {
-                InstanceName name = InstanceName.of(instance.getSpec().getKey());
+                ModelInstanceKey name = ModelInstanceKey.of(instance.getSpec().getKey());
                 changes.touch(name, Optional.of(viewsBefore.get(i)), ChangeReason.CHANGE_REASON_OVERRIDDEN);
                 changes.modify(instance.toBuilder(), ChangeReason.CHANGE_REASON_OVERRIDDEN);
             }
@@ -62,7 +62,7 @@ record OverrideModel(ModelState state, ModelChangeSet changes, ReadModel reads) 
     void removeExpired() {
         state.overrides.values().stream()
                 .filter(override -> override.isExpiredAt(state.nowMillis))
-                .map(ModelOverride::scope)
+                .map(ModelStatusOverride::scope)
                 .toList()
                 .forEach(this::clear);
     }

@@ -25,7 +25,7 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
 
     /** Returns the public view of an instance, without the lease fields that every renewal changes. */
     Instance withoutLease(InstanceRecord instance) {
-        Optional<ModelOverride> candidate = effectiveOverride(instance);
+        Optional<ModelStatusOverride> candidate = effectiveOverride(instance);
         boolean lapsed = instance.hasLapsedAtMillis();
         EffectiveStatus statusIfAlive = statusIfAlive(instance, candidate);
         boolean held = isHeld(instance);
@@ -63,23 +63,23 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
         return instance.hasLapsedAtMillis()
                 && preservation.preserves(
                         instance.getLeaseId(),
-                        InstanceName.of(instance.getSpec().getKey()).service());
+                        ModelInstanceKey.of(instance.getSpec().getKey()).service());
     }
 
     static boolean isHealthy(EffectiveStatus status) {
         return status == EffectiveStatus.EFFECTIVE_STATUS_UP || status == EffectiveStatus.EFFECTIVE_STATUS_WARN;
     }
 
-    Optional<ModelOverride> effectiveOverride(InstanceRecord instance) {
+    Optional<ModelStatusOverride> effectiveOverride(InstanceRecord instance) {
         return state.overrides.values().stream()
                 .filter(candidate -> candidate
                         .scope()
                         .covers(instance.getSpec().getKey(), instance.getSpec().getZone()))
-                .max(Comparator.comparing((ModelOverride candidate) -> ofStatus(candidate.status()))
+                .max(Comparator.comparing((ModelStatusOverride candidate) -> ofStatus(candidate.status()))
                         .thenComparing(candidate -> candidate.scope().kind(), Comparator.reverseOrder()));
     }
 
-    private static EffectiveStatus statusIfAlive(InstanceRecord instance, Optional<ModelOverride> candidate) {
+    private static EffectiveStatus statusIfAlive(InstanceRecord instance, Optional<ModelStatusOverride> candidate) {
         EffectiveStatus own = ownStatus(instance.getSpec());
         EffectiveStatus wanted = candidate
                 .map(effectiveOverride -> ofStatus(effectiveOverride.status()))
@@ -178,10 +178,10 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
     }
 
     private static InstanceKey key(io.serviceregistry.proto.log.v1.InstanceKey key) {
-        return InstanceName.of(key).toKey();
+        return ModelInstanceKey.of(key).toKey();
     }
 
-    private static Override override(ModelOverride candidate) {
+    private static Override override(ModelStatusOverride candidate) {
         Override.Builder builder = Override.newBuilder()
                 .setStatus(ofStatus(candidate.status()))
                 .setReason(candidate.reason())

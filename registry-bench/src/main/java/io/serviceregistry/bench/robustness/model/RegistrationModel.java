@@ -18,7 +18,7 @@ import java.util.Optional;
 /** Models the commands that register, update and deregister an instance, and that report a health check result. */
 record RegistrationModel(
         ModelState state,
-        ModelChangeSet changes,
+        ModelChangeCollector changes,
         SelfPreservationModel preservation,
         LeaseModel leases,
         HealthCheckModel checks) {
@@ -26,7 +26,7 @@ record RegistrationModel(
 
     Outcome register(RegisterInstance command) {
         InstanceSpec spec = command.getSpec();
-        InstanceName name = InstanceName.of(spec.getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(spec.getKey());
         Optional<InstanceRecord> previous = state.find(name);
         Optional<Outcome> rejection =
                 previous.isPresent() ? checkReplace(previous.get(), command) : checkCreate(name.service(), command);
@@ -77,7 +77,7 @@ record RegistrationModel(
                 : Optional.empty();
     }
 
-    private Optional<Outcome> checkCreate(ServiceName service, RegisterInstance command) {
+    private Optional<Outcome> checkCreate(ModelServiceKey service, RegisterInstance command) {
         if (command.getExpectedRevision() != 0) {
             return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND));
         }
@@ -94,7 +94,7 @@ record RegistrationModel(
                 : Optional.empty();
     }
 
-    private void replace(InstanceName name, long leaseId) {
+    private void replace(ModelInstanceKey name, long leaseId) {
         state.leases.remove(leaseId);
         state.replaced.put(leaseId, name);
         if (state.replaced.size() > MAX_REPLACED) {
@@ -104,7 +104,7 @@ record RegistrationModel(
     }
 
     Outcome update(UpdateInstance command) {
-        InstanceName name = InstanceName.of(command.getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(command.getKey());
         Optional<InstanceRecord> found = state.find(name);
         Optional<Outcome> rejection = checkLease(found, command.getLeaseId());
         if (rejection.isPresent()) {
@@ -123,14 +123,14 @@ record RegistrationModel(
     }
 
     Outcome report(ReportCheck command) {
-        InstanceName name = InstanceName.of(command.getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(command.getKey());
         return checkLease(state.find(name), command.getLeaseId())
                 .or(() ->
                         checks.reported(state.instance(name).getSpec(), command).map(spec -> setSpec(name, spec)))
                 .orElse(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_CHECK_NOT_FOUND));
     }
 
-    private Outcome setSpec(InstanceName name, InstanceSpec updated) {
+    private Outcome setSpec(ModelInstanceKey name, InstanceSpec updated) {
         InstanceRecord instance = state.instance(name);
         if (updated.equals(instance.getSpec())) {
             return Outcome.newBuilder()
@@ -168,7 +168,7 @@ record RegistrationModel(
     }
 
     Outcome deregister(InstanceKey key, long leaseId) {
-        InstanceName name = InstanceName.of(key);
+        ModelInstanceKey name = ModelInstanceKey.of(key);
         Optional<InstanceRecord> found = state.find(name);
         Optional<Outcome> rejection = checkLease(found, leaseId);
         if (rejection.isPresent()) {

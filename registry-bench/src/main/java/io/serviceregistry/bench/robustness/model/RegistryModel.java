@@ -1,6 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
-import io.serviceregistry.bench.robustness.model.CommandEffect.ResponseInfo;
+import io.serviceregistry.bench.robustness.model.ModelCommandResult.ResponseInfo;
 import io.serviceregistry.proto.log.v1.Entry;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
@@ -56,7 +56,7 @@ public final class RegistryModel {
     }
 
     /** Applies a log entry, and returns the effect of each of its commands. */
-    public List<CommandEffect> apply(long index, long term, Entry entry) {
+    public List<ModelCommandResult> apply(long index, long term, Entry entry) {
         skip(index, term);
         if (entry.getProposerTerm() == term) {
             long bounded = Math.min(entry.getTimeMillis(), state.nowMillis + MAX_TIME_STEP_MILLIS);
@@ -64,9 +64,9 @@ public final class RegistryModel {
         }
         advanceDedupWindow();
         requests.evictExpired();
-        List<CommandEffect> effects = new ArrayList<>();
+        List<ModelCommandResult> effects = new ArrayList<>();
         for (LoggedCommand command : entry.getCommandsList()) {
-            effects.add(apply(command, new LoggedPosition(index, effects.size())));
+            effects.add(apply(command, new ModelLogPosition(index, effects.size())));
         }
         return effects;
     }
@@ -76,25 +76,25 @@ public final class RegistryModel {
                 Math.max(state.evictedUntilMillis, state.nowMillis - state.settings.getRequestWindowMillis());
     }
 
-    private CommandEffect apply(LoggedCommand command, LoggedPosition position) {
-        Optional<CommandEffect> stopped = precheck(command, position);
+    private ModelCommandResult apply(LoggedCommand command, ModelLogPosition position) {
+        Optional<ModelCommandResult> stopped = precheck(command, position);
         if (stopped.isPresent()) {
             return stopped.get();
         }
-        ModelChangeSet changes = new ModelChangeSet(state, reads);
+        ModelChangeCollector changes = new ModelChangeCollector(state, reads);
         LoggedCommand applied =
                 state.level < CONDITIONAL_REGISTRATION_LEVEL ? DeduplicationModel.unconditional(command) : command;
-        Outcome outcome = new ModelStep(state, changes, preservation, reads, grants).perform(applied);
+        Outcome outcome = new ModelCommandDispatcher(state, changes, preservation, reads, grants).perform(applied);
         advanceDedupWindow();
         state.revision += changes.changedAnything() ? 1 : 0;
         ResponseInfo reported = new ResponseInfo(position, state.revision, state.nowMillis);
         if (command.hasRequest()) {
             requests.remember(applied, reported, outcome);
         }
-        return new CommandEffect(command, position, reported, outcome, true, changes.toList());
+        return new ModelCommandResult(command, position, reported, outcome, true, changes.toList());
     }
 
-    private Optional<CommandEffect> precheck(LoggedCommand command, LoggedPosition position) {
+    private Optional<ModelCommandResult> precheck(LoggedCommand command, ModelLogPosition position) {
         int required = switch (command.getCommandCase()) {
             case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
             case SET_GRANT, REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;
@@ -146,19 +146,20 @@ public final class RegistryModel {
                 : Optional.empty();
     }
 
-    private Optional<CommandEffect> rejected(
-            LoggedCommand command, LoggedPosition position, ErrorReason reason, long detail) {
+    private Optional<ModelCommandResult> rejected(
+            LoggedCommand command, ModelLogPosition position, ErrorReason reason, long detail) {
         ResponseInfo reported = new ResponseInfo(position, state.revision, state.nowMillis);
-        return Optional.of(new CommandEffect(
+        return Optional.of(new ModelCommandResult(
                 command, position, reported, ModelOutcomes.rejected(reason, detail), false, List.of()));
     }
 
-    private static CommandEffect deduplicated(LoggedCommand command, LoggedPosition position, RequestRecord first) {
+    private static ModelCommandResult deduplicated(
+            LoggedCommand command, ModelLogPosition position, RequestRecord first) {
         ResponseInfo reported = new ResponseInfo(
-                new LoggedPosition(first.getLogIndex(), first.getCommandIndex()),
+                new ModelLogPosition(first.getLogIndex(), first.getCommandIndex()),
                 first.getRevision(),
                 first.getAppliedAtMillis());
-        return new CommandEffect(command, position, reported, first.getOutcome(), false, List.of());
+        return new ModelCommandResult(command, position, reported, first.getOutcome(), false, List.of());
     }
 
     /** Returns the index of the last applied entry. */
@@ -186,17 +187,17 @@ public final class RegistryModel {
     }
 
     /** Returns true if a service is in self-preservation. */
-    public boolean isInSelfPreservation(ServiceName service) {
+    public boolean isInSelfPreservation(ModelServiceKey service) {
         return preservation.isActive(service);
     }
 
     /** Returns an instance as a read would return it, or empty if it does not exist. */
-    public Optional<Instance> find(InstanceName name) {
+    public Optional<Instance> find(ModelInstanceKey name) {
         return state.find(name).map(reads::withLease);
     }
 
     /** Returns the instances of a service that match a filter, as a read would return them, ordered by id. */
-    public List<Instance> discover(ServiceName service, InstanceFilter filter) {
+    public List<Instance> discover(ModelServiceKey service, InstanceFilter filter) {
         return members(service).stream()
                 .map(reads::withLease)
                 .filter(instance -> matches(filter, instance))
@@ -212,7 +213,7 @@ public final class RegistryModel {
     }
 
     /** Returns the number of instances of a service. */
-    public int sizeOf(ServiceName service) {
+    public int sizeOf(ModelServiceKey service) {
         return state.sizeOf(service);
     }
 
@@ -224,7 +225,7 @@ public final class RegistryModel {
                 .toList();
     }
 
-    private ServiceSummary summary(ServiceName service) {
+    private ServiceSummary summary(ModelServiceKey service) {
         SortedMap<EffectiveStatus, Integer> counts = new TreeMap<>();
         for (InstanceRecord instance : members(service)) {
             counts.merge(reads.withoutLease(instance).getStatus(), 1, Integer::sum);
@@ -243,7 +244,7 @@ public final class RegistryModel {
         return summary.build();
     }
 
-    private Collection<InstanceRecord> members(ServiceName service) {
+    private Collection<InstanceRecord> members(ModelServiceKey service) {
         return state.services.getOrDefault(service, new TreeMap<>()).values();
     }
 

@@ -20,12 +20,12 @@ record SelfPreservationModel(ModelState state) {
 
     private static final long RETENTION_MILLIS = 60_000;
 
-    boolean isActive(ServiceName service) {
+    boolean isActive(ModelServiceKey service) {
         return state.holds.containsKey(service);
     }
 
     /** Returns true if self-preservation retains the instance of an expired lease. */
-    boolean preserves(long leaseId, ServiceName service) {
+    boolean preserves(long leaseId, ModelServiceKey service) {
         return state.lapses.containsKey(leaseId) && isActive(service);
     }
 
@@ -61,21 +61,21 @@ record SelfPreservationModel(ModelState state) {
     void recovered(long leaseId) {
         LapseRecord lapse = state.lapses.remove(leaseId);
         if (lapse != null) {
-            ServiceName service = ModelState.serviceOf(lapse);
+            ModelServiceKey service = ModelState.serviceOf(lapse);
             if (of(service).stream().allMatch(LapseRecord::getRemoved)) {
                 release(service);
             }
         }
     }
 
-    boolean isMassExpiry(ServiceName service) {
+    boolean isMassExpiry(ModelServiceKey service) {
         List<LapseRecord> lapses = of(service);
         long removed = lapses.stream().filter(LapseRecord::getRemoved).count();
         return lapses.size() >= state.settings.getStormMinLapses()
                 && 100L * lapses.size() > (state.sizeOf(service) + removed) * state.settings.getStormPercent();
     }
 
-    void activate(ServiceName service, long requiredAlive) {
+    void activate(ModelServiceKey service, long requiredAlive) {
         state.holds.put(
                 service,
                 HoldRecord.newBuilder()
@@ -87,19 +87,19 @@ record SelfPreservationModel(ModelState state) {
     }
 
     /** Returns true if a service in self-preservation has reached the number of live instances that ends it. */
-    boolean hasRecovered(ServiceName service) {
+    boolean hasRecovered(ModelServiceKey service) {
         HoldRecord hold = state.holds.get(service);
         return hold != null && hold.getEnough() != 0 && alive(service).count() >= hold.getEnough();
     }
 
-    void release(ServiceName service) {
+    void release(ModelServiceKey service) {
         if (isActive(service)) {
             state.holds.remove(service);
             state.lapses.values().removeIf(lapse -> ModelState.serviceOf(lapse).equals(service));
         }
     }
 
-    List<ServiceName> due() {
+    List<ModelServiceKey> due() {
         return state.holds.values().stream()
                 .filter(hold -> hold.getUntilMillis() <= state.nowMillis)
                 .map(ModelState::serviceOf)
@@ -107,7 +107,7 @@ record SelfPreservationModel(ModelState state) {
     }
 
     /** Returns the recorded lease expiries of a service. */
-    List<LapseRecord> of(ServiceName service) {
+    List<LapseRecord> of(ModelServiceKey service) {
         return state.lapses.values().stream()
                 .filter(lapse -> ModelState.serviceOf(lapse).equals(service))
                 .toList();
@@ -117,7 +117,7 @@ record SelfPreservationModel(ModelState state) {
      * Returns the services not yet in self-preservation that still have an expired instance in an unresponsive zone among {@code zones}, or
      * anywhere if the whole registry is unresponsive.
      */
-    SortedSet<ServiceName> affectedServices(SortedSet<String> zones) {
+    SortedSet<ModelServiceKey> affectedServices(SortedSet<String> zones) {
         boolean everywhere = isUnresponsive("");
         Set<String> unresponsive = zones.stream().filter(this::isUnresponsive).collect(Collectors.toSet());
         return state.lapses.values().stream()
@@ -128,7 +128,7 @@ record SelfPreservationModel(ModelState state) {
     }
 
     /** Returns the number of live instances that a service needs to avoid self-preservation, or 0 if it already has that many. */
-    long requiredAlive(ServiceName service) {
+    long requiredAlive(ModelServiceKey service) {
         List<LapseRecord> lapses = of(service);
         long unresponsiveSince = lapses.stream()
                 .filter(lapse -> !lapse.getRemoved())
@@ -147,19 +147,21 @@ record SelfPreservationModel(ModelState state) {
 
     /** Returns true if most leases in a zone, and in most of its services, have expired. An empty zone name means the whole registry. */
     private boolean isUnresponsive(String zone) {
-        Map<ServiceName, Long> lapses = state.lapses.values().stream()
+        Map<ModelServiceKey, Long> lapses = state.lapses.values().stream()
                 .filter(lapse ->
                         lapse.getCountsUntilMillis() > state.nowMillis || isActive(ModelState.serviceOf(lapse)))
                 .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone))
                 .collect(Collectors.groupingBy(ModelState::serviceOf, Collectors.counting()));
-        Map<ServiceName, Long> alive = state.services.keySet().stream()
+        Map<ModelServiceKey, Long> alive = state.services.keySet().stream()
                 .flatMap(this::alive)
                 .filter(instance -> instance.getSpec().getTtlMillis() != 0)
                 .filter(instance ->
                         zone.isEmpty() || instance.getSpec().getZone().equals(zone))
                 .collect(Collectors.groupingBy(
-                        instance -> InstanceName.of(instance.getSpec().getKey()).service(), Collectors.counting()));
-        Set<ServiceName> services = new TreeSet<>(lapses.keySet());
+                        instance ->
+                                ModelInstanceKey.of(instance.getSpec().getKey()).service(),
+                        Collectors.counting()));
+        Set<ModelServiceKey> services = new TreeSet<>(lapses.keySet());
         services.addAll(alive.keySet());
         long unresponsive = lapses.entrySet().stream()
                 .filter(service -> service.getValue() > alive.getOrDefault(service.getKey(), 0L))
@@ -172,12 +174,12 @@ record SelfPreservationModel(ModelState state) {
                 && (services.size() == 1 || 2 * (unresponsive - 1) > services.size() - 1);
     }
 
-    private Stream<InstanceRecord> alive(ServiceName service) {
+    private Stream<InstanceRecord> alive(ModelServiceKey service) {
         return state.services.getOrDefault(service, new TreeMap<>()).values().stream()
                 .filter(instance -> !instance.hasLapsedAtMillis());
     }
 
-    private static long sum(Map<ServiceName, Long> counts) {
+    private static long sum(Map<ModelServiceKey, Long> counts) {
         return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 }

@@ -2,8 +2,8 @@ package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.ReconfigurableCluster;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.testkit.NodeEnvironment;
@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 final class BackupRestoreCheck implements AutoCloseable {
     private static final String CLUSTER_ID = "restored";
 
-    private final ReferenceBackup backup;
+    private final BackupWithExpectedState backup;
     private final RegistryCluster planned;
     private final ReconfigurableCluster cluster;
     private final RobustnessReport report;
 
     /** Configures a cluster of the given size in its own directory, without starting it. */
-    BackupRestoreCheck(RobustnessPlan plan, ReferenceBackup backup, int nodes, RobustnessReport report) {
+    BackupRestoreCheck(FaultTestSettings plan, BackupWithExpectedState backup, int nodes, RobustnessReport report) {
         this.report = report;
         this.backup = backup;
         Path directory = plan.directory().resolve("restored-" + nodes);

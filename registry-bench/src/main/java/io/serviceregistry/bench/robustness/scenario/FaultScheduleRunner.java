@@ -2,7 +2,7 @@ package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.robustness.harness.FaultScenario;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.ThroughputBaseline;
 import io.serviceregistry.bench.robustness.inject.FaultType;
 import io.serviceregistry.bench.robustness.inject.InjectedFault;
@@ -46,7 +46,7 @@ public final class FaultScheduleRunner extends FaultScenario {
     private final Map<String, Integer> counts = new LinkedHashMap<>();
     private int done;
 
-    public FaultScheduleRunner(RobustnessPlan plan, FaultSchedule.Factory schedule) {
+    public FaultScheduleRunner(FaultTestSettings plan, FaultSchedule.Factory schedule) {
         super(plan, schedule);
     }
 

@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.cluster.DirectoryTree;
+import io.serviceregistry.bench.cluster.DirectoryDeleter;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -154,7 +154,7 @@ public final class FaultsCommand implements Callable<Integer> {
         NodeJvmCommand shipped = NodeJvmCommand.ofCheckout(Path.of(System.getProperty("registry-bench.checkout", ".")));
         // The {@code lapse} scenario never restarts a node and measures timing, so it uses the production JVM flags.
         NodeJvmCommand nodeJava = scenario == ScenarioName.LAPSE ? shipped : shipped.withFastStartFlags();
-        RobustnessPlan plan = RobustnessPlan.of(theSeed, nodes, pace, nodeJava, theDirectory);
+        FaultTestSettings plan = FaultTestSettings.of(theSeed, nodes, pace, nodeJava, theDirectory);
         out.println("seed " + theSeed);
         long startNanos = System.nanoTime();
         RobustnessReport report = run(secure ? plan.with(Mode.SECURE) : plan);
@@ -163,14 +163,14 @@ public final class FaultsCommand implements Callable<Integer> {
                 + theSeed + (scenario == ScenarioName.LEADER ? "" : " --scenario " + scenario) + scenarioOptions()
                 + " --nodes " + nodes + (pace == 1 ? "" : " --pace " + pace) + (secure ? " --secure" : ""));
         if (report.isClean() && !keep && directory == null) {
-            DirectoryTree.delete(theDirectory);
+            DirectoryDeleter.delete(theDirectory);
         } else {
             out.println("kept: " + theDirectory);
         }
         return report.isClean() ? 0 : 1;
     }
 
-    private RobustnessReport run(RobustnessPlan plan) {
+    private RobustnessReport run(FaultTestSettings plan) {
         return switch (scenario) {
             case LEADER ->
                 new FaultScheduleRunner(plan.with(Mode.HTTP_WRITERS), FaultSchedule.leader(kills(), pauses, isolations))
@@ -180,7 +180,7 @@ public final class FaultsCommand implements Callable<Integer> {
             case POWER -> new PowerLossScenario(plan, cuts).run();
             case PARTIAL_POWER -> new FaultScheduleRunner(plan, FaultSchedule.power(cuts)).run();
             case DAMAGE -> new FileCorruptionScenario(plan, faults).run();
-            case WATCH -> new WatchScenario(plan, duration()).run();
+            case WATCH -> new WatchFailoverScenario(plan, duration()).run();
             case STORM -> new FaultScheduleRunner(plan, FaultSchedule.storm(plan, faults)).run();
             case KILLS -> new LeaderFailoverScenario(plan, kills()).run();
             case LAPSE -> MassExpiryScenario.runBoth(plan, dying);

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.bench.robustness.storage.FileCorruptor;
 import io.serviceregistry.proto.v1.StatusResponse;
@@ -47,7 +47,7 @@ final class FileCorruptionScenario extends StorageFaultScenario {
 
     private final FileCorruptor damage = new FileCorruptor(random.split());
 
-    FileCorruptionScenario(RobustnessPlan plan, int faults) {
+    FileCorruptionScenario(FaultTestSettings plan, int faults) {
         super(plan, FaultSchedule.damage(faults));
     }
 

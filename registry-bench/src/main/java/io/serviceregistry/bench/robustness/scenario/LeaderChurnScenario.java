@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.bench.robustness.harness.FaultScenario;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.workload.AbandonedInstances;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
+import io.serviceregistry.bench.robustness.workload.UnrenewedInstanceWorkload;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import io.serviceregistry.testkit.Polling;
@@ -30,16 +30,17 @@ public final class LeaderChurnScenario extends FaultScenario {
     private final Duration duration;
     private final Map<String, Integer> changes = new LinkedHashMap<>();
 
-    public LeaderChurnScenario(RobustnessPlan plan, Duration duration) {
+    public LeaderChurnScenario(FaultTestSettings plan, Duration duration) {
         super(plan, FaultSchedule.none());
         this.duration = duration;
     }
 
     @Override
     protected void injectFaults(FaultSchedule none) {
-        ScheduledExecutorService timer = BackgroundThreads.timer("abandoned");
+        ScheduledExecutorService timer = DaemonThreadFactories.timer("abandoned");
         onClose(timer::shutdownNow);
-        try (AbandonedInstances abandoned = new AbandonedInstances(cluster.cluster(), timer, random.split())) {
+        try (UnrenewedInstanceWorkload abandoned =
+                new UnrenewedInstanceWorkload(cluster.cluster(), timer, random.split())) {
             boolean serves = load().awaitProgress();
             var adding = timer.scheduleAtFixedRate(abandoned::add, 0, ABANDON_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
             if (serves) {

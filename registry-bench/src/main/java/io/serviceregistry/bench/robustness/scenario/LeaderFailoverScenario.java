@@ -1,10 +1,10 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.report.LatencyHistogram;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.Scenario;
-import io.serviceregistry.bench.robustness.workload.AckGapWriter;
+import io.serviceregistry.bench.robustness.harness.RobustnessScenario;
+import io.serviceregistry.bench.robustness.workload.WriteOutageProbe;
 import io.serviceregistry.testkit.Polling;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,18 +20,18 @@ import java.util.stream.Stream;
  * <p>The killed node is restarted only after every writer has had a write acknowledged, so that its startup does not take CPU time from the
  * measured election. All nodes are healthy before the next kill.
  */
-public final class LeaderFailoverScenario extends Scenario {
+public final class LeaderFailoverScenario extends RobustnessScenario {
     private static final long STEADY_NANOS = 1_000_000_000L;
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     private final int kills;
     private final MonitoredCluster cluster = new MonitoredCluster(plan);
-    private final List<AckGapWriter> writers = new ArrayList<>();
+    private final List<WriteOutageProbe> writers = new ArrayList<>();
     private final LatencyHistogram everyWriter = new LatencyHistogram("write outage, each writer");
     private final LatencyHistogram worstPerKill = new LatencyHistogram("write outage, the worst writer of a kill");
     private final LatencyHistogram untilElected = new LatencyHistogram("from a kill until another node leads");
 
-    public LeaderFailoverScenario(RobustnessPlan plan, int kills) {
+    public LeaderFailoverScenario(FaultTestSettings plan, int kills) {
         super(plan);
         this.kills = kills;
     }
@@ -39,9 +39,9 @@ public final class LeaderFailoverScenario extends Scenario {
     @Override
     protected void execute() {
         start(cluster);
-        onClose(() -> writers.forEach(AckGapWriter::close));
+        onClose(() -> writers.forEach(WriteOutageProbe::close));
         for (int i = 1; i <= plan.nodes(); i++) {
-            writers.add(new AckGapWriter("steady-" + i, cluster.addresses()));
+            writers.add(new WriteOutageProbe("steady-" + i, cluster.addresses()));
         }
         for (int kill = 1; kill <= kills && report.isClean(); kill++) {
             kill(kill).ifPresent(problem -> report.violated("Availability", problem));
@@ -53,10 +53,10 @@ public final class LeaderFailoverScenario extends Scenario {
         report.count("terms with a leader", cluster.poller().termsWithLeader());
         report.count(
                 "writes acknowledged",
-                writers.stream().mapToLong(AckGapWriter::acknowledged).sum());
+                writers.stream().mapToLong(WriteOutageProbe::acknowledged).sum());
         report.count(
                 "writes failed after all retries",
-                writers.stream().mapToLong(AckGapWriter::failures).sum());
+                writers.stream().mapToLong(WriteOutageProbe::failures).sum());
         report.count("digests compared", cluster.digests().compared());
     }
 
@@ -71,14 +71,15 @@ public final class LeaderFailoverScenario extends Scenario {
         }
         String leader = cluster.poller().leader().orElseThrow();
         long term = cluster.poller().highestTerm();
-        writers.forEach(AckGapWriter::resetLongestGap);
+        writers.forEach(WriteOutageProbe::resetLongestGap);
         cluster.process(leader).kill();
         long killedNanos = System.nanoTime();
         boolean served = Polling.until(() -> cluster.poller().highestTerm() > term
                 && cluster.poller().leader().isPresent());
         long electedNanos = System.nanoTime();
         served &= awaitAcknowledged(killedNanos);
-        List<Long> outages = writers.stream().map(AckGapWriter::longestGapNanos).toList();
+        List<Long> outages =
+                writers.stream().map(WriteOutageProbe::longestGapNanos).toList();
         long terms = cluster.poller().highestTerm() - term;
         cluster.restart(leader);
         if (!served) {

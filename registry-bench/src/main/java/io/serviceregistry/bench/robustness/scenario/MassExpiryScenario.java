@@ -2,10 +2,10 @@ package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.MonitoredCluster;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.Scenario;
-import io.serviceregistry.bench.robustness.workload.ExpiringLeases;
+import io.serviceregistry.bench.robustness.harness.RobustnessScenario;
+import io.serviceregistry.bench.robustness.workload.MassExpiryWorkload;
 import io.serviceregistry.bench.robustness.workload.RenewalLatencyProbe;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.client.RegistryClient;
@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
  * instances must be removed within two seconds after their removal delay. With it, they must be served and marked as preserved for the
  * maximum period, counted from their expiry, and be removed soon afterwards. Other leases are renewed throughout, and must not expire.
  */
-public final class MassExpiryScenario extends Scenario {
+public final class MassExpiryScenario extends RobustnessScenario {
     private static final int LIVE_LEASES = 1_000;
     private static final long LIVE_INSTANCES = LIVE_LEASES + 1; // plus the instance of the renewal probe
 
@@ -51,11 +51,12 @@ public final class MassExpiryScenario extends Scenario {
     private final MonitoredCluster cluster;
     private int preservedResponses;
 
-    private MassExpiryScenario(RobustnessPlan plan, int leases, Duration preservation) {
+    private MassExpiryScenario(FaultTestSettings plan, int leases, Duration preservation) {
         super(plan);
         this.leases = leases;
         this.preservation = preservation;
-        this.retentionMillis = preservation.isZero() ? ExpiringLeases.REMOVE_AFTER.toMillis() : preservation.toMillis();
+        this.retentionMillis =
+                preservation.isZero() ? MassExpiryWorkload.REMOVE_AFTER.toMillis() : preservation.toMillis();
         // With self-preservation, both the expiry and the later removal may be late.
         this.slackMillis = preservation.isZero() ? SLACK_MILLIS : 2 * SLACK_MILLIS + RELEASE_DELAY_MILLIS;
         this.name = preservation.isZero() ? "without self-preservation" : "with self-preservation";
@@ -67,9 +68,9 @@ public final class MassExpiryScenario extends Scenario {
      *
      * @param leases the number of leases that expire, ten per service
      */
-    public static RobustnessReport runBoth(RobustnessPlan plan, int leases) {
-        RobustnessPlan without = plan.inSubdirectory("ungoverned").plusSettings("storm:\n  percent: 100\n");
-        RobustnessPlan with =
+    public static RobustnessReport runBoth(FaultTestSettings plan, int leases) {
+        FaultTestSettings without = plan.inSubdirectory("ungoverned").plusSettings("storm:\n  percent: 100\n");
+        FaultTestSettings with =
                 plan.inSubdirectory("governed").plusSettings("storm:\n  max-hold: " + PRESERVATION.toSeconds() + "s\n");
         RobustnessReport both = new RobustnessReport();
         for (MassExpiryScenario each : List.of(
@@ -94,7 +95,7 @@ public final class MassExpiryScenario extends Scenario {
             warmUp(addresses);
             progress(name + ": registering " + leases + " leases");
             Duration ttl = BASE_TTL.plus(TTL_PER_THOUSAND.multipliedBy(leases / 1_000));
-            ExpiringLeases expiring = new ExpiringLeases(leases, ttl, addresses, plan.seed());
+            MassExpiryWorkload expiring = new MassExpiryWorkload(leases, ttl, addresses, plan.seed());
             expiring.renewForTheLastTime(cluster.calls().get(0));
             progress(name + ": " + expiring.count() + " leases will expire within "
                     + (expiring.lastExpiryMillis() - expiring.firstExpiryMillis()) + " ms of registry time");
@@ -114,8 +115,8 @@ public final class MassExpiryScenario extends Scenario {
     }
 
     private void warmUp(List<String> addresses) {
-        ExpiringLeases unused =
-                new ExpiringLeases(Math.min(leases, MAX_WARM_UP_LEASES), WARM_UP_TTL, addresses, plan.seed());
+        MassExpiryWorkload unused =
+                new MassExpiryWorkload(Math.min(leases, MAX_WARM_UP_LEASES), WARM_UP_TTL, addresses, plan.seed());
         Polling.await("the removal of the expired warm-up instances", this::onlyLiveRemain);
     }
 
@@ -127,7 +128,7 @@ public final class MassExpiryScenario extends Scenario {
                 == plan.nodes();
     }
 
-    private void awaitRemoval(ExpiringLeases expiring) {
+    private void awaitRemoval(MassExpiryWorkload expiring) {
         long boundMillis = expiring.lastExpiryMillis() + retentionMillis;
         boolean[] firstGone = {false};
         boolean gone = Polling.until(() -> {
@@ -166,14 +167,14 @@ public final class MassExpiryScenario extends Scenario {
      * Checks that a random node serves the expired instances of a service as preserved. Ignores a response from after the earliest possible
      * end of self-preservation, when instances may already be removed.
      */
-    private void checkPreserved(ExpiringLeases expiring) {
+    private void checkPreserved(MassExpiryWorkload expiring) {
         SingleNodeClient node = any(cluster.calls());
         DiscoverResponse response = expiring.discoverRandomService(node, random);
         boolean stillHeld =
                 response.getHeader().getRegistryTimeMillis() < expiring.firstExpiryMillis() + preservation.toMillis();
         if (stillHeld) {
             preservedResponses++;
-            if (!ExpiringLeases.isFullyPreserved(response)) {
+            if (!MassExpiryWorkload.isFullyPreserved(response)) {
                 report.violated("StormGovernor", node.node() + " does not return the preserved instances: " + response);
             }
         }

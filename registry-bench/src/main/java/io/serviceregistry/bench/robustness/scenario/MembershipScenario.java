@@ -1,9 +1,9 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.cluster.AutoRenewedInstances;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.ReconfigurableCluster;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.Scenario;
+import io.serviceregistry.bench.robustness.harness.RobustnessScenario;
 import io.serviceregistry.bench.robustness.workload.DefaultClientWorkload;
 import io.serviceregistry.bench.robustness.workload.SingleNodeClient;
 import io.serviceregistry.client.BackupSummary;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  * failed request, lost write or expired lease. The backup must restore to the state at its revision on one and on five nodes, and any
  * flipped bit in it must be detected.
  */
-public final class MembershipScenario extends Scenario {
+public final class MembershipScenario extends RobustnessScenario {
     private static final Duration TTL = Duration.ofSeconds(15);
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(2);
 
@@ -73,7 +73,7 @@ public final class MembershipScenario extends Scenario {
     private final ScheduledExecutorService progressTimer = Executors.newSingleThreadScheduledExecutor();
     private long failuresBefore;
 
-    public MembershipScenario(RobustnessPlan plan, Size size) {
+    public MembershipScenario(FaultTestSettings plan, Size size) {
         super(plan);
         this.size = size;
         this.cluster = new ReconfigurableCluster(plan.newCluster(NodeEnvironment.LOOPBACK));
@@ -92,10 +92,10 @@ public final class MembershipScenario extends Scenario {
         load.start();
         var unused = progressTimer.scheduleAtFixedRate(
                 () -> progress("  " + load.summary()), PROGRESS_SECONDS, PROGRESS_SECONDS, TimeUnit.SECONDS);
-        List<ReferenceBackup> backups = new ArrayList<>();
+        List<BackupWithExpectedState> backups = new ArrayList<>();
         catchAsViolation(() -> {
             changeMembers();
-            ReferenceBackup backup = backUp();
+            BackupWithExpectedState backup = backUp();
             restartAll();
             transferLeadership();
             verify();
@@ -141,17 +141,17 @@ public final class MembershipScenario extends Scenario {
         during(wiped + " comes back with an empty disk and is replaced", () -> cluster.replace(wiped));
     }
 
-    private ReferenceBackup backUp() {
+    private BackupWithExpectedState backUp() {
         String leader = cluster.poller().leader().orElse("");
         String follower = any(
                 cluster.nodes().stream().filter(node -> !node.equals(leader)).toList());
         Path file = plan.directory().resolve("backup");
-        ReferenceBackup[] taken = new ReferenceBackup[1];
+        BackupWithExpectedState[] taken = new BackupWithExpectedState[1];
         during(
                 "a backup is taken from follower " + follower,
-                () -> taken[0] =
-                        ReferenceBackup.take(cluster.cluster().address(follower), file, cluster.digests(), random));
-        ReferenceBackup backup = taken[0];
+                () -> taken[0] = BackupWithExpectedState.take(
+                        cluster.cluster().address(follower), file, cluster.digests(), random));
+        BackupWithExpectedState backup = taken[0];
         report.count("backups of a follower under load", backup.attempts());
         BackupSummary summary = backup.summary();
         report.count(
@@ -162,7 +162,7 @@ public final class MembershipScenario extends Scenario {
     }
 
     /** Checks that corruption of the backup is detected, and restores it to new clusters. */
-    private void restore(ReferenceBackup backup) {
+    private void restore(BackupWithExpectedState backup) {
         progress("flipping bits of the backup");
         BackupCorruptionCheck.run(backup.file(), random, report);
         for (int clusterSize : RESTORED_SIZES) {

@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.robustness.scenario;
 
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.bench.robustness.harness.RecordedWorkload;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
 import io.serviceregistry.bench.robustness.inject.PowerCuts;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
@@ -14,7 +14,7 @@ final class PowerLossScenario extends StorageFaultScenario {
 
     private static final int MAX_WRITES = 24;
 
-    PowerLossScenario(RobustnessPlan plan, int cuts) {
+    PowerLossScenario(FaultTestSettings plan, int cuts) {
         super(plan, FaultSchedule.power(cuts));
     }
 

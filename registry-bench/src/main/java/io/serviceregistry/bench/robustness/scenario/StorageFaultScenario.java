@@ -1,13 +1,13 @@
 package io.serviceregistry.bench.robustness.scenario;
 
-import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
 import io.serviceregistry.bench.robustness.harness.FaultScenario;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
 import io.serviceregistry.bench.robustness.storage.CommittedLogArchive;
-import io.serviceregistry.bench.robustness.storage.RepairCounter;
+import io.serviceregistry.bench.robustness.storage.StorageRepairCounter;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ abstract class StorageFaultScenario extends FaultScenario {
     /** The interval between copies to the log archive. It is far shorter than the time until the nodes purge a new entry. */
     private static final long ARCHIVE_INTERVAL_MILLIS = 250;
 
-    StorageFaultScenario(RobustnessPlan plan, FaultSchedule.Factory schedule) {
+    StorageFaultScenario(FaultTestSettings plan, FaultSchedule.Factory schedule) {
         super(plan.with(Mode.LIGHT_LOAD).plusSettings(SETTINGS), schedule);
     }
 
@@ -44,7 +44,7 @@ abstract class StorageFaultScenario extends FaultScenario {
 
     @Override
     protected final void injectFaults(FaultSchedule schedule) {
-        ScheduledExecutorService timer = BackgroundThreads.timer("archive");
+        ScheduledExecutorService timer = DaemonThreadFactories.timer("archive");
         try (CommittedLogArchive archive =
                 new CommittedLogArchive(load().directory().resolve(CheckHistoryCommand.ARCHIVE_FILE))) {
             // If a copy fails, the archive ends there, and the checkers report the gap.
@@ -68,7 +68,7 @@ abstract class StorageFaultScenario extends FaultScenario {
     }
 
     private void injectOneByOne(int total) {
-        RepairCounter repairs = new RepairCounter(
+        StorageRepairCounter repairs = new StorageRepairCounter(
                 cluster.nodes().stream().map(cluster.cluster()::logFile).toList());
         int done = 0;
         int fenced = 0;
@@ -76,8 +76,8 @@ abstract class StorageFaultScenario extends FaultScenario {
             inject(++done, total);
             long startNanos = System.nanoTime();
             boolean recovered = awaitRecovery("after fault " + done);
-            Map<RepairCounter.Kind, Integer> repaired = repairs.readNew();
-            fenced += repaired.containsKey(RepairCounter.Kind.LOG_FROM_LEADER) ? 1 : 0;
+            Map<StorageRepairCounter.Kind, Integer> repaired = repairs.readNew();
+            fenced += repaired.containsKey(StorageRepairCounter.Kind.LOG_FROM_LEADER) ? 1 : 0;
             if (recovered) {
                 progress("  healthy after %.1f s; repairs: %s"
                         .formatted(secondsSince(startNanos), repaired.isEmpty() ? "none" : repaired));

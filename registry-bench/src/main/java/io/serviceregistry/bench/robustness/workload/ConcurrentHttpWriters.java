@@ -2,7 +2,7 @@ package io.serviceregistry.bench.robustness.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.testkit.Polling;
@@ -47,7 +47,7 @@ public final class ConcurrentHttpWriters implements Runnable {
 
     private final RandomNodeHttpClient http;
     private final Map<Api, Integer> verified = new ConcurrentHashMap<>();
-    private final List<Violation> violations = new CopyOnWriteArrayList<>();
+    private final List<GuaranteeViolation> violations = new CopyOnWriteArrayList<>();
     private volatile boolean stopping;
 
     public ConcurrentHttpWriters(RandomNodeHttpClient http) {
@@ -157,7 +157,7 @@ public final class ConcurrentHttpWriters implements Runnable {
         for (String marker : acknowledged) {
             verified.merge(api, 1, Integer::sum);
             if (!instances.toString().contains(marker)) {
-                violations.add(new Violation(
+                violations.add(new GuaranteeViolation(
                         "AckedMeansDurable",
                         "the %s write of %s to %s was acknowledged, but a later read returned %s"
                                 .formatted(api, marker, service, instances)));

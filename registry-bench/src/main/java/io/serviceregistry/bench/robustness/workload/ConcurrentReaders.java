@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.workload;
 
 import io.serviceregistry.bench.history.proto.Operation;
-import io.serviceregistry.bench.load.FailureReasons;
+import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
 import io.serviceregistry.bench.robustness.history.HistoryWriter;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -29,13 +29,16 @@ public final class ConcurrentReaders {
     private static final int PAGE = 1_000;
 
     private final SingleNodeClient calls;
-    private final List<RotatingServices> services;
+    private final List<ContendedServiceNames> services;
     private final HistoryRecorder history;
     private final RandomGenerator random;
     private final Semaphore permits = new Semaphore(MAX_OUTSTANDING);
 
     public ConcurrentReaders(
-            SingleNodeClient calls, List<RotatingServices> services, HistoryRecorder history, RandomGenerator random) {
+            SingleNodeClient calls,
+            List<ContendedServiceNames> services,
+            HistoryRecorder history,
+            RandomGenerator random) {
         this.calls = calls;
         this.services = services;
         this.history = history;
@@ -84,7 +87,7 @@ public final class ConcurrentReaders {
                     if (failure == null) {
                         history.succeeded(operation, response.getHeader(), response);
                     } else {
-                        history.failed("read", FailureReasons.reason(failure));
+                        history.failed("read", GrpcErrorDetailsReader.reason(failure));
                     }
                 });
     }

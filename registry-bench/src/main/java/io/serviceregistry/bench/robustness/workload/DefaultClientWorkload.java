@@ -1,9 +1,9 @@
 package io.serviceregistry.bench.robustness.workload;
 
-import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.load.FailureReasons;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
+import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
 import io.serviceregistry.bench.load.LoadDriver;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceKey;
@@ -51,7 +51,7 @@ public final class DefaultClientWorkload implements AutoCloseable {
     private final Set<InstanceKey> deregistered = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> succeeded = new ConcurrentHashMap<>();
     private final Map<String, Long> failed = new ConcurrentHashMap<>();
-    private final List<Violation> violations = new ArrayList<>(); // guarded by itself
+    private final List<GuaranteeViolation> violations = new ArrayList<>(); // guarded by itself
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong longestNanos = new AtomicLong();
     private volatile @Nullable LoadDriver driver; // null unless the workload is running
@@ -69,7 +69,7 @@ public final class DefaultClientWorkload implements AutoCloseable {
 
     public void start() {
         driver = LoadDriver.startUntilClosed(
-                LoadCaller.copies(MAX_IN_FLIGHT, call -> register(call.number() + 1)), rate);
+                SimulatedLoadClient.copies(MAX_IN_FLIGHT, call -> register(call.number() + 1)), rate);
     }
 
     private CompletableFuture<?> register(long number) {
@@ -94,7 +94,7 @@ public final class DefaultClientWorkload implements AutoCloseable {
         var found = counted("discover", client.async().discover(ServiceQuery.of(key.service())))
                 .thenAccept(response -> {
                     if (response.header().revision() < granted.revision()) {
-                        addViolation(new Violation(
+                        addViolation(new GuaranteeViolation(
                                 "Linearizable",
                                 "a read started after revision " + granted.revision()
                                         + " was acknowledged returned revision "
@@ -120,20 +120,20 @@ public final class DefaultClientWorkload implements AutoCloseable {
                 succeeded.merge(method, 1L, Long::sum);
             } else {
                 failed.merge(method, 1L, Long::sum);
-                addViolation(new Violation("Availability", method + " failed: " + reason(failure)));
+                addViolation(new GuaranteeViolation("Availability", method + " failed: " + reason(failure)));
             }
         });
     }
 
     private static String reason(Throwable failure) {
-        Throwable cause = FailureReasons.cause(failure);
+        Throwable cause = GrpcErrorDetailsReader.cause(failure);
         return cause instanceof RegistryException known
                 ? known.reason() + ", " + known.outcome() + ": " + known.getMessage()
                 : cause.toString();
     }
 
     /** Records a violation. Only the first 20 are kept, because one cluster failure fails thousands of requests. */
-    private void addViolation(Violation violation) {
+    private void addViolation(GuaranteeViolation violation) {
         synchronized (violations) {
             if (violations.size() < MAX_VIOLATIONS) {
                 violations.add(violation);

@@ -5,7 +5,7 @@ import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.Outcome;
 import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.WatchPiece;
-import io.serviceregistry.bench.load.FailureReasons;
+import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.history.HistoryWriter;
 import io.serviceregistry.proto.v1.ResponseHeader;
@@ -98,7 +98,8 @@ public final class HistoryRecorder implements Closeable {
 
     /** Records a finished call that used or revoked a token. A null {@code failure} means success. */
     void tokenUsed(TokenUse.Builder use, @Nullable Throwable failure) {
-        history.add(use.setReturnNanos(nanos()).setReason(failure == null ? "" : FailureReasons.reason(failure)));
+        history.add(
+                use.setReturnNanos(nanos()).setReason(failure == null ? "" : GrpcErrorDetailsReader.reason(failure)));
     }
 
     private synchronized void count(Operation.Builder operation) {

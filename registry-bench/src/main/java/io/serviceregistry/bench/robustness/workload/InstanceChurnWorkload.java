@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.workload;
 
-import io.serviceregistry.bench.load.LoadCaller;
 import io.serviceregistry.bench.load.LoadDriver;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
@@ -42,8 +42,8 @@ public final class InstanceChurnWorkload implements AutoCloseable {
                 .addresses(addresses)
                 .build();
         this.random = new SplittableRandom(seed);
-        List<LoadCaller> writers =
-                LoadCaller.copies(IN_FLIGHT, call -> write().handle((done, failure) -> writes.incrementAndGet()));
+        List<SimulatedLoadClient> writers = SimulatedLoadClient.copies(
+                IN_FLIGHT, call -> write().handle((done, failure) -> writes.incrementAndGet()));
         this.driver = LoadDriver.startUntilClosed(writers, LoadDriver.CLOSED_LOOP);
     }
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.bench.robustness.workload;
 
-import io.serviceregistry.bench.cluster.Violation;
-import io.serviceregistry.bench.load.FailureReasons;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
+import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
 import io.serviceregistry.bench.robustness.checker.ClientLeaseChecker;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.proto.v1.Consistency;
@@ -154,7 +154,7 @@ public final class LateRenewingClients {
         }
     }
 
-    public List<Violation> violations() {
+    public List<GuaranteeViolation> violations() {
         return clients.stream()
                 .flatMap(client -> client.checker.violations().stream())
                 .toList();
@@ -216,7 +216,7 @@ public final class LateRenewingClients {
                         long nowNanos = System.nanoTime();
                         if (healthy
                                 && !faulty.contains(node.node())
-                                && (failure == null || FailureReasons.isFromNode(failure))) {
+                                && (failure == null || GrpcErrorDetailsReader.isFromNode(failure))) {
                             checker.attempted(callNanos, nowNanos);
                         }
                         return failure == null

@@ -4,7 +4,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.serviceregistry.bench.cluster.RegistryCluster;
-import io.serviceregistry.bench.load.BackgroundThreads;
+import io.serviceregistry.bench.load.DaemonThreadFactories;
 import io.serviceregistry.bench.load.HttpClientConnection;
 import io.serviceregistry.bench.load.HttpClientConnection.Request;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
@@ -26,7 +26,7 @@ public final class RandomNodeHttpClient implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 2;
     private static final int CONNECTIONS_PER_NODE = 2;
 
-    private final EventLoopGroup loop = BackgroundThreads.eventLoops(1);
+    private final EventLoopGroup loop = DaemonThreadFactories.eventLoops(1);
     private final List<List<HttpClientConnection>> nodes;
     private final String token;
     private final RandomGenerator random;

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.Outcome;
-import io.serviceregistry.bench.load.FailureReasons;
+import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterRequest;
@@ -59,7 +59,7 @@ public final class RandomOperationClient {
 
     private final int number;
     private final List<SingleNodeClient> nodes;
-    private final RotatingServices services;
+    private final ContendedServiceNames services;
     private final long maxThinkNanos;
     private final HistoryRecorder history;
     private final RandomGenerator random;
@@ -78,7 +78,7 @@ public final class RandomOperationClient {
     public RandomOperationClient(
             int number,
             List<SingleNodeClient> nodes,
-            RotatingServices services,
+            ContendedServiceNames services,
             Duration maxThink,
             HistoryRecorder history,
             RandomGenerator random) {
@@ -290,15 +290,16 @@ public final class RandomOperationClient {
                 history.succeeded(operation, header, response);
                 return response;
             } catch (CompletionException failure) {
-                String reason = FailureReasons.reason(failure);
+                String reason = GrpcErrorDetailsReader.reason(failure);
                 operation.setReason(reason);
-                if (isDefiniteRejection(reason, FailureReasons.details(failure), indeterminate)) {
-                    history.rejected(operation, FailureReasons.details(failure));
+                if (isDefiniteRejection(reason, GrpcErrorDetailsReader.details(failure), indeterminate)) {
+                    history.rejected(operation, GrpcErrorDetailsReader.details(failure));
                     return null;
                 }
                 history.failed(isWrite ? "write" : "read", reason);
                 indeterminate |= !isWrite
-                        || !"not_applied".equals(FailureReasons.details(failure).get("outcome"));
+                        || !"not_applied"
+                                .equals(GrpcErrorDetailsReader.details(failure).get("outcome"));
                 if (attempt == maxAttempts || stopping || random.nextInt(4) == 0) {
                     history.completed(operation.setOutcome(
                             indeterminate ? Outcome.OUTCOME_INDETERMINATE : Outcome.OUTCOME_NOT_APPLIED));

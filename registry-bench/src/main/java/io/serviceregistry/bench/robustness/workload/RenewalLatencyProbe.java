@@ -1,8 +1,8 @@
 package io.serviceregistry.bench.robustness.workload;
 
-import io.serviceregistry.bench.load.FailureReasons;
-import io.serviceregistry.bench.load.LoadCaller;
+import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
 import io.serviceregistry.bench.load.LoadDriver;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.client.GrantedLease;
 import io.serviceregistry.client.InstanceKey;
@@ -34,15 +34,16 @@ public final class RenewalLatencyProbe implements AutoCloseable {
                 client.register(InstanceSpec.of(InstanceKey.of("probe", "p")).withLease(LeasePolicy.ofTtl(TTL)));
         RenewRequest request =
                 RenewRequest.newBuilder().addLeaseIds(lease.leaseId()).build();
-        List<LoadCaller> callers = LoadCaller.copies(PER_SECOND * (int) DEADLINE.toSeconds(), call -> {
-            long startNanos = System.nanoTime();
-            return nodes.get((int) (call.number() % nodes.size()))
-                    .call(RegistrationServiceGrpc.getRenewMethod(), request, DEADLINE)
-                    .handle((response, failure) -> failure == null
-                            ? response.getRenewals(0).getStatus().toString()
-                            : FailureReasons.reason(failure))
-                    .thenAccept(outcome -> onCompleted(System.nanoTime() - startNanos, outcome));
-        });
+        List<SimulatedLoadClient> callers =
+                SimulatedLoadClient.copies(PER_SECOND * (int) DEADLINE.toSeconds(), call -> {
+                    long startNanos = System.nanoTime();
+                    return nodes.get((int) (call.number() % nodes.size()))
+                            .call(RegistrationServiceGrpc.getRenewMethod(), request, DEADLINE)
+                            .handle((response, failure) -> failure == null
+                                    ? response.getRenewals(0).getStatus().toString()
+                                    : GrpcErrorDetailsReader.reason(failure))
+                            .thenAccept(outcome -> onCompleted(System.nanoTime() - startNanos, outcome));
+                });
         driver = LoadDriver.startUntilClosed(callers, PER_SECOND);
     }
 

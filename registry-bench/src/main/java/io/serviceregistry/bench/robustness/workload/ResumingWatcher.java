@@ -4,7 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
-import io.serviceregistry.bench.load.FailureReasons;
+import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -161,7 +161,7 @@ public final class ResumingWatcher {
 
         @Override
         public void onError(Throwable failure) {
-            onClose(this, FailureReasons.reason(failure));
+            onClose(this, GrpcErrorDetailsReader.reason(failure));
         }
 
         @Override

@@ -7,9 +7,9 @@ import io.grpc.stub.StreamObserver;
 import io.serviceregistry.bench.cluster.GeneratedToken;
 import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.TokenUse.Kind;
-import io.serviceregistry.bench.load.FailureReasons;
-import io.serviceregistry.bench.load.InstanceNames;
-import io.serviceregistry.bench.load.SampleInstance;
+import io.serviceregistry.bench.load.BenchmarkInstanceData;
+import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -91,7 +91,7 @@ public final class TokenRevocationWorkload implements Runnable {
                         .join();
                 return;
             } catch (CompletionException e) {
-                history.failed("operator", FailureReasons.reason(e));
+                history.failed("operator", GrpcErrorDetailsReader.reason(e));
                 Polling.sleep(PAUSE);
             }
         }
@@ -163,7 +163,7 @@ public final class TokenRevocationWorkload implements Runnable {
 
     private static RegisterRequest registration(String id) {
         return RegisterRequest.newBuilder()
-                .setInstance(SampleInstance.of(new InstanceNames.Name(SERVICE, id, 0))
+                .setInstance(BenchmarkInstanceData.of(new InstanceNameGenerator.Name(SERVICE, id, 0))
                         .setLease(LeasePolicy.newBuilder()
                                 .setTtlMillis(Duration.ofDays(1).toMillis())))
                 .build();

@@ -8,14 +8,14 @@ import io.grpc.ManagedChannel;
 import io.serviceregistry.bench.etcd.KVGrpc;
 import io.serviceregistry.bench.etcd.RangeRequest;
 import io.serviceregistry.bench.load.GrpcChannels;
-import io.serviceregistry.bench.load.InstanceNames;
+import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.InstancePreloader;
-import io.serviceregistry.bench.load.LoadCaller;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
+import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.Workload;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ class ComparedSystemsClusterTest {
     private static void lookupsFindTheInstancesOnceAfterReplacement(ConsulApiCluster servers) {
         servers.awaitReady();
         try (LoadTarget target = servers.target(1)) {
-            InstanceNames names = new InstanceNames("read", 30);
+            InstanceNameGenerator names = new InstanceNameGenerator("read", 30);
             InstancePreloader.register(target, names, 30);
             InstancePreloader.register(target, names, 30);
 
@@ -85,7 +85,7 @@ class ComparedSystemsClusterTest {
     }
 
     private static void registrationsAreKeysWithLeases(EtcdCluster etcd, LoadTarget target) {
-        InstanceNames names = new InstanceNames("register");
+        InstanceNameGenerator names = new InstanceNameGenerator("register");
         LoadResult result = hundredCalls(Workload.REGISTER.callers(target, size(8), names, new long[0]));
         ManagedChannel channel =
                 GrpcChannels.builderFor(etcd.addresses().get(0)).build();
@@ -108,16 +108,16 @@ class ComparedSystemsClusterTest {
     }
 
     private static void renewalsAndReadsSucceed(LoadTarget target) {
-        InstanceNames names = new InstanceNames("read");
+        InstanceNameGenerator names = new InstanceNameGenerator("read");
         long[] leases = InstancePreloader.register(target, names, Workload.MIXED.initialInstances(size(8)));
-        List<LoadCaller> callers = Workload.MIXED.callers(target, size(8), names, leases);
+        List<SimulatedLoadClient> callers = Workload.MIXED.callers(target, size(8), names, leases);
 
         LoadResult result = hundredCalls(callers);
 
         assertThat(result.errors()).isEmpty();
     }
 
-    private static LoadResult hundredCalls(List<LoadCaller> callers) {
+    private static LoadResult hundredCalls(List<SimulatedLoadClient> callers) {
         LoadResult result = LoadDriver.run(callers, 400, SHORT);
         assertThat(result.calls()).isPositive().isBetween(80 - result.failures(), 80L);
         return result;

@@ -19,19 +19,19 @@ import org.junit.jupiter.api.io.TempDir;
 class FleetLoadsClusterTest {
     @Test
     void nodeAcceptsAllRequestsAndNotifiesEveryLongPoll(@TempDir Path directory) throws Exception {
-        FleetParameters fleet =
-                new FleetParameters(20, 5, 1, LoadPhases.ofSeconds(0, 0.5)); // long enough for one change
+        SimulatedFleetSettings fleet =
+                new SimulatedFleetSettings(20, 5, 1, LoadPhases.ofSeconds(0, 0.5)); // long enough for one change
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
 
         try (RegistryCluster node =
                 new RegistryCluster(1, directory, NodeJvmCommand.forTests(), CompatBenchmarkCommand.SETTINGS)) {
             node.withHttp().start();
-            HttpEndpoints servers = HttpEndpoints.of(node, loops.next());
+            BenchmarkedHttpServers servers = BenchmarkedHttpServers.of(node, loops.next());
             EurekaFleetLoad eureka = new EurekaFleetLoad(fleet, servers);
             eureka.populate();
             assertThat(eureka.measure(true).failures()).isEmpty();
 
-            FleetResults consul = new ConsulFleetLoad(fleet, servers).measure();
+            SimulatedFleetResults consul = new ConsulFleetLoad(fleet, servers).measure();
             assertThat(consul.failures()).isEmpty();
             assertThat(consul.table().toString()).containsPattern("changes told +5.00");
         } finally {

@@ -3,8 +3,8 @@ package io.serviceregistry.bench.benchmark.visibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.bench.cluster.ClusterRoles.Node;
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
+import io.serviceregistry.bench.cluster.RaftRoleSnapshot.Node;
 import io.serviceregistry.bench.report.LatencyHistogram;
 import io.serviceregistry.bench.report.RunEnvironment;
 import io.serviceregistry.node.testkit.ReleasedNames;
@@ -19,7 +19,7 @@ class VisibilityReportTest {
             new LatencyHistogram.Summary("acknowledged", 100, 1.5, 7.25, 12);
     private static final LatencyHistogram.Summary NONE = new LatencyHistogram.Summary("told", 0, 0, 0, 0);
 
-    private final VisibilityErrors errors = new VisibilityErrors();
+    private final VisibilityErrorCollector errors = new VisibilityErrorCollector();
 
     @Test
     void printsATableForEachPhase() {
@@ -66,7 +66,7 @@ class VisibilityReportTest {
         VisibilityBenchmark.reportMissingEvents(nodes, joined, Map.of(1, "UNAVAILABLE"), errors);
 
         assertThat(errors.violations())
-                .containsExactly(new Violation("Reliable", "the watch on n1 did not tell of i-1"));
+                .containsExactly(new GuaranteeViolation("Reliable", "the watch on n1 did not tell of i-1"));
         assertThat(errors.failures()).containsExactly(Map.entry("WATCH_ENDED_UNAVAILABLE", 1L));
     }
 

@@ -12,7 +12,7 @@ class WatchEventTrackerTest {
 
     private final LatencyHistogram first = new LatencyHistogram("first");
     private final LatencyHistogram second = new LatencyHistogram("second");
-    private final VisibilityErrors errors = new VisibilityErrors();
+    private final VisibilityErrorCollector errors = new VisibilityErrorCollector();
     private final WatchEventTracker joined = new WatchEventTracker("joined", List.of(first, second), errors);
 
     @Test

@@ -2,12 +2,12 @@ package io.serviceregistry.bench.robustness.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.robustness.checker.HistoryMutation.MutatedRun;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.bench.robustness.history.HistoryWriter;
-import io.serviceregistry.bench.robustness.history.StoredHistory;
-import io.serviceregistry.bench.robustness.model.CommandEffect;
+import io.serviceregistry.bench.robustness.history.OperationHistory;
+import io.serviceregistry.bench.robustness.model.ModelCommandResult;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import java.io.IOException;
@@ -48,7 +48,7 @@ class HistoryCheckerTest {
         RecordedWatch watch = RecordedWatch.of(1, run.watch());
         int last = 0;
         for (int first = 1; first < run.entries().size(); first++) {
-            ResponseChecker witness = new ResponseChecker(run.operations());
+            ResponseOrderChecker witness = new ResponseOrderChecker(run.operations());
             LeaseExpiryChecker leases = new LeaseExpiryChecker(run.operations());
             ExpectedEventCollector truth = new ExpectedEventCollector();
             RegistryModel model = replayFrom(first, run.entries(), List.of(witness, leases, truth));
@@ -70,7 +70,7 @@ class HistoryCheckerTest {
         }
         visitors.forEach(visitor -> visitor.begin(model));
         for (ExportedEntry entry : entries.subList(first, entries.size())) {
-            List<CommandEffect> effects = model.apply(entry.getIndex(), entry.getTerm(), entry.getEntry());
+            List<ModelCommandResult> effects = model.apply(entry.getIndex(), entry.getTerm(), entry.getEntry());
             visitors.forEach(visitor -> visitor.after(entry, effects, model));
         }
         return model;
@@ -107,9 +107,9 @@ class HistoryCheckerTest {
                 .setCommandIndex(first.record().getCommandIndex())
                 .build());
 
-        assertThat(ResponseChecker.realTimeViolations(writes)).isEmpty();
-        assertThat(ResponseChecker.realTimeViolations(List.of(first, samePosition)))
-                .extracting(Violation::promise)
+        assertThat(ResponseOrderChecker.realTimeViolations(writes)).isEmpty();
+        assertThat(ResponseOrderChecker.realTimeViolations(List.of(first, samePosition)))
+                .extracting(GuaranteeViolation::promise)
                 .containsExactly("AckedMeansDurable");
     }
 
@@ -150,15 +150,15 @@ class HistoryCheckerTest {
             run.operations().forEach(op -> writer.add(op.record().toBuilder()));
             run.watch().forEach(piece -> writer.add(piece.toBuilder()));
         }
-        StoredHistory read = StoredHistory.read(file);
-        StoredHistory written = SimulatedRun.history(run.operations(), run.watch());
+        OperationHistory read = OperationHistory.read(file);
+        OperationHistory written = SimulatedRun.history(run.operations(), run.watch());
         assertThat(read.operations()).isEqualTo(written.operations());
         assertThat(read.watches()).isEqualTo(written.watches());
         assertThat(read.truncated()).isFalse();
 
         byte[] bytes = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(bytes, bytes.length - 3));
-        assertThat(StoredHistory.read(file).truncated()).isTrue();
+        assertThat(OperationHistory.read(file).truncated()).isTrue();
     }
 
     @Test

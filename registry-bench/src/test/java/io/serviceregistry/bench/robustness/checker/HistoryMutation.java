@@ -6,7 +6,7 @@ import io.serviceregistry.bench.history.proto.Outcome;
 import io.serviceregistry.bench.history.proto.WatchPiece;
 import io.serviceregistry.bench.robustness.history.ExportedLog;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
-import io.serviceregistry.bench.robustness.history.StoredHistory;
+import io.serviceregistry.bench.robustness.history.OperationHistory;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
@@ -90,7 +90,8 @@ enum HistoryMutation {
                             .anyMatch(write -> write.isSuccess()
                                     && write.kind() == HistoryOp.Kind.UPDATE
                                     && write.update().getKey().equals(read.get().getKey())
-                                    && ResponseChecker.position(write).compareTo(ResponseChecker.position(op)) > 0
+                                    && ResponseOrderChecker.position(write).compareTo(ResponseOrderChecker.position(op))
+                                            > 0
                                     && write.returnNanos() < read.callNanos()))
                     .findFirst();
         }
@@ -264,7 +265,7 @@ enum HistoryMutation {
     };
 
     /** The history and the logs of a run after a mutation. */
-    record MutatedRun(StoredHistory history, List<ExportedLog> logs) {}
+    record MutatedRun(OperationHistory history, List<ExportedLog> logs) {}
 
     /** Returns the run with this mutation applied, or empty if the run has no suitable operation. */
     abstract Optional<MutatedRun> apply(SimulatedRun run, SplittableRandom random);

@@ -2,7 +2,7 @@ package io.serviceregistry.bench.robustness.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.robustness.history.ExportedLog;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
@@ -30,7 +30,7 @@ class MergedRaftLogTest {
     void anArchivedEntryThatWasReplacedOrDroppedIsALostWrite() {
         for (List<ExportedEntry> archive : List.of(entries(0, 7, 2), entries(0, 10, 1))) {
             assertThat(MergedRaftLog.of(purged, archive).violations())
-                    .extracting(Violation::promise)
+                    .extracting(GuaranteeViolation::promise)
                     .containsExactly("AckedMeansDurable");
         }
     }

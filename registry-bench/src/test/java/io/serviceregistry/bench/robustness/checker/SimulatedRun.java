@@ -8,12 +8,12 @@ import io.serviceregistry.bench.history.proto.Outcome;
 import io.serviceregistry.bench.history.proto.WatchPiece;
 import io.serviceregistry.bench.robustness.history.ExportedLog;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
-import io.serviceregistry.bench.robustness.history.StoredHistory;
-import io.serviceregistry.bench.robustness.model.CommandEffect;
-import io.serviceregistry.bench.robustness.model.InstanceName;
-import io.serviceregistry.bench.robustness.model.ModelChange;
+import io.serviceregistry.bench.robustness.history.OperationHistory;
+import io.serviceregistry.bench.robustness.model.ModelCommandResult;
+import io.serviceregistry.bench.robustness.model.ModelInstanceChange;
+import io.serviceregistry.bench.robustness.model.ModelInstanceKey;
+import io.serviceregistry.bench.robustness.model.ModelServiceKey;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
-import io.serviceregistry.bench.robustness.model.ServiceName;
 import io.serviceregistry.proto.log.v1.BeginTerm;
 import io.serviceregistry.proto.log.v1.CompareStates;
 import io.serviceregistry.proto.log.v1.DeregisterInstance;
@@ -108,9 +108,9 @@ final class SimulatedRun {
         return watch;
     }
 
-    static StoredHistory history(List<HistoryOp> operations, List<WatchPiece> watch) {
+    static OperationHistory history(List<HistoryOp> operations, List<WatchPiece> watch) {
         TreeMap<Integer, List<WatchPiece>> watches = new TreeMap<>(Map.of(1, watch));
-        return StoredHistory.of(HistoryHeader.getDefaultInstance(), operations, watches, List.of(), false);
+        return OperationHistory.of(HistoryHeader.getDefaultInstance(), operations, watches, List.of(), false);
     }
 
     static List<ExportedLog> logs(List<ExportedEntry> entries) {
@@ -166,7 +166,7 @@ final class SimulatedRun {
         }
     }
 
-    private List<CommandEffect> append(long millis, LoggedCommand.Builder command) {
+    private List<ModelCommandResult> append(long millis, LoggedCommand.Builder command) {
         Entry entry = Entry.newBuilder()
                 .setFormat(1)
                 .setProposerTerm(1)
@@ -179,20 +179,20 @@ final class SimulatedRun {
                 .setTerm(1)
                 .setEntry(entry)
                 .build());
-        List<CommandEffect> effects = model.apply(index, 1, entry);
+        List<ModelCommandResult> effects = model.apply(index, 1, entry);
         effects.forEach(this::notifyWatch);
         return effects;
     }
 
     /** Records the events that an unfiltered watch receives for a command. */
-    private void notifyWatch(CommandEffect effect) {
+    private void notifyWatch(ModelCommandResult effect) {
         if (effect.changes().isEmpty()) {
             return;
         }
         WatchChanges.Builder changes = WatchChanges.newBuilder().setFromRevision(revision);
         revision = model.revision();
         changes.setToRevision(revision);
-        for (ModelChange change : effect.changes()) {
+        for (ModelInstanceChange change : effect.changes()) {
             WatchEvent.Builder event = WatchEvent.newBuilder()
                     .setKind(
                             change.after().isEmpty()
@@ -261,7 +261,7 @@ final class SimulatedRun {
             command.setIfAbsent(true);
         }
         Operation.Builder operation = operation(when).setRegister(sent.build().toByteString());
-        CommandEffect effect =
+        ModelCommandResult effect =
                 submit(when, operation, request, LoggedCommand.newBuilder().setRegister(command));
         if (effect != null) {
             long lease = effect.outcome().getRegisteredLeaseId();
@@ -280,7 +280,7 @@ final class SimulatedRun {
         long lease = known.get(Math.max(0, known.size() - 1 - random.nextInt(4)));
         Operation.Builder operation = operation(when)
                 .setRenew(RenewRequest.newBuilder().addLeaseIds(lease).build().toByteString());
-        CommandEffect effect = append(
+        ModelCommandResult effect = append(
                         when.effectMillis(),
                         LoggedCommand.newBuilder()
                                 .setRenew(RenewLeases.newBuilder().addLeaseIdDeltas(lease)))
@@ -310,7 +310,7 @@ final class SimulatedRun {
                 .setMetadata(Metadata.newBuilder().putEntries("value", value))
                 .build();
         Operation.Builder operation = operation(when).setUpdate(sent.toByteString());
-        CommandEffect effect = submit(
+        ModelCommandResult effect = submit(
                 when,
                 operation,
                 request,
@@ -338,7 +338,7 @@ final class SimulatedRun {
                 .setKey(publicKey(id))
                 .build();
         Operation.Builder operation = operation(when).setDeregister(sent.toByteString());
-        CommandEffect effect = submit(
+        ModelCommandResult effect = submit(
                 when,
                 operation,
                 request,
@@ -353,7 +353,7 @@ final class SimulatedRun {
      * Submits a write. Returns null for the 10% that are reported as not applied, and for the 10% that are indeterminate, half of which are
      * applied.
      */
-    private @Nullable CommandEffect submit(
+    private @Nullable ModelCommandResult submit(
             Planned when, Operation.Builder operation, RequestId request, LoggedCommand.Builder command) {
         int choice = random.nextInt(20);
         if (choice < 2) {
@@ -368,7 +368,7 @@ final class SimulatedRun {
                 .setClientId(request.getClientId())
                 .setSequence(request.getSequence())
                 .setLowestUnanswered(request.getLowestUnanswered()));
-        CommandEffect effect = append(when.effectMillis(), command).get(0);
+        ModelCommandResult effect = append(when.effectMillis(), command).get(0);
         if (choice == 3) {
             add(operation.setOutcome(Outcome.OUTCOME_INDETERMINATE).setReason("INDETERMINATE"));
             return null;
@@ -376,7 +376,7 @@ final class SimulatedRun {
         return effect;
     }
 
-    private void respond(Operation.Builder operation, CommandEffect effect, Message response) {
+    private void respond(Operation.Builder operation, ModelCommandResult effect, Message response) {
         operation
                 .setOutcome(Outcome.OUTCOME_OK)
                 .setRevision(effect.reported().revision())
@@ -400,7 +400,7 @@ final class SimulatedRun {
                         .setKey(publicKey(id))
                         .build()
                         .toByteString());
-        model.find(new InstanceName(new ServiceName("default", SERVICE), id))
+        model.find(new ModelInstanceKey(new ModelServiceKey("default", SERVICE), id))
                 .ifPresentOrElse(
                         found -> operation.setResponse(GetInstanceResponse.newBuilder()
                                 .setInstance(found)
@@ -411,7 +411,7 @@ final class SimulatedRun {
     }
 
     private void discover(Planned when) {
-        ServiceName service = new ServiceName("default", SERVICE);
+        ModelServiceKey service = new ModelServiceKey("default", SERVICE);
         DiscoverRequest sent = DiscoverRequest.newBuilder()
                 .setService(SERVICE)
                 .setFilter(InstanceFilter.INSTANCE_FILTER_ALL)

@@ -2,7 +2,7 @@ package io.serviceregistry.bench.robustness.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.Outcome;
 import io.serviceregistry.bench.history.proto.TokenUse;
@@ -125,6 +125,6 @@ class TokenRevocationCheckerTest {
     }
 
     private List<String> violatedGuarantees() throws IOException {
-        return check().violations().stream().map(Violation::promise).toList();
+        return check().violations().stream().map(GuaranteeViolation::promise).toList();
     }
 }

@@ -2,7 +2,7 @@ package io.serviceregistry.bench.robustness.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
@@ -30,12 +30,12 @@ class WatchCheckerTest {
     private final Map<InstanceKey, Instance> state = new HashMap<>();
     private final List<Map<InstanceKey, Instance>> states = new ArrayList<>();
     private final List<WatchEvent> events = new ArrayList<>();
-    private final ExpectedEvents truth;
+    private final ExpectedWatchEvents truth;
 
     WatchCheckerTest() {
         state.put(key(0), instance(0, BASE, true));
         states.add(Map.copyOf(state));
-        truth = new ExpectedEvents(BASE, state);
+        truth = new ExpectedWatchEvents(BASE, state);
         for (long revision = BASE + 1; revision <= BASE + 60; revision++) {
             addRandomEvent(revision);
         }
@@ -75,7 +75,8 @@ class WatchCheckerTest {
     @Test
     void acceptsCoalescedEvents() {
         for (Predicate<Instance> filter : List.of(ALL, UP)) {
-            List<WatchStep> steps = new ArrayList<>(correctSteps(filter).subList(0, 20));
+            List<DeliveredWatchUpdate> steps =
+                    new ArrayList<>(correctSteps(filter).subList(0, 20));
             long from = position(steps);
             steps.add(coalesced(filter, from, last()));
             assertThat(check(filter, steps)).isEmpty();
@@ -86,33 +87,33 @@ class WatchCheckerTest {
 
     @Test
     void acceptsAResumedWatch() {
-        List<WatchStep> steps = correctSteps(UP);
+        List<DeliveredWatchUpdate> steps = correctSteps(UP);
         for (int i = 1; i < steps.size(); i++) {
-            List<WatchStep> resumed = new ArrayList<>(steps.subList(i, steps.size()));
-            resumed.add(0, new WatchStep.Resumed(position(steps.subList(0, i))));
+            List<DeliveredWatchUpdate> resumed = new ArrayList<>(steps.subList(i, steps.size()));
+            resumed.add(0, new DeliveredWatchUpdate.Resumed(position(steps.subList(0, i))));
             assertThat(check(UP, resumed)).isEmpty();
         }
     }
 
     @Test
     void detectsAMissingStep() {
-        List<WatchStep> steps = correctSteps(ALL);
+        List<DeliveredWatchUpdate> steps = correctSteps(ALL);
         for (int i = 1; i < steps.size(); i++) {
-            List<WatchStep> less = new ArrayList<>(steps);
+            List<DeliveredWatchUpdate> less = new ArrayList<>(steps);
             less.remove(i);
-            less.add(new WatchStep.Bookmark(last()));
+            less.add(new DeliveredWatchUpdate.Bookmark(last()));
             assertThat(check(ALL, less)).as("without step %s", i).isNotEmpty();
         }
     }
 
     @Test
     void detectsDuplicateAndReorderedSteps() {
-        List<WatchStep> steps = correctSteps(ALL);
+        List<DeliveredWatchUpdate> steps = correctSteps(ALL);
         for (int i = 1; i < steps.size(); i++) {
-            List<WatchStep> twice = new ArrayList<>(steps);
+            List<DeliveredWatchUpdate> twice = new ArrayList<>(steps);
             twice.add(i, steps.get(i));
             assertThat(check(ALL, twice)).as("step %s twice", i).isNotEmpty();
-            List<WatchStep> swapped = new ArrayList<>(steps);
+            List<DeliveredWatchUpdate> swapped = new ArrayList<>(steps);
             swapped.set(i, steps.get(i - 1));
             swapped.set(i - 1, steps.get(i));
             assertThat(check(ALL, swapped)).as("step %s too soon", i).isNotEmpty();
@@ -121,9 +122,9 @@ class WatchCheckerTest {
 
     @Test
     void detectsAWrongEvent() {
-        List<WatchStep> steps = correctSteps(UP);
+        List<DeliveredWatchUpdate> steps = correctSteps(UP);
         for (int i = 1; i < steps.size(); i++) {
-            WatchStep.Changed step = (WatchStep.Changed) steps.get(i);
+            DeliveredWatchUpdate.Changed step = (DeliveredWatchUpdate.Changed) steps.get(i);
             WatchEvent event = step.events().get(0);
             List<WatchEvent> wrong = new ArrayList<>(List.of(
                     event.toBuilder().setRevision(event.getRevision() - 1).build(),
@@ -139,9 +140,11 @@ class WatchCheckerTest {
                             .setKind(WatchEventKind.WATCH_EVENT_KIND_CHANGED)
                             .build()));
             for (WatchEvent wrongEvent : wrong) {
-                List<WatchStep> mutated = new ArrayList<>(steps);
+                List<DeliveredWatchUpdate> mutated = new ArrayList<>(steps);
                 mutated.set(
-                        i, new WatchStep.Changed(step.fromRevision(), step.toRevision(), false, List.of(wrongEvent)));
+                        i,
+                        new DeliveredWatchUpdate.Changed(
+                                step.fromRevision(), step.toRevision(), false, List.of(wrongEvent)));
                 assertThat(check(UP, mutated))
                         .as("%s instead of %s", wrongEvent, event)
                         .isNotEmpty();
@@ -151,12 +154,13 @@ class WatchCheckerTest {
 
     @Test
     void detectsAWrongSnapshot() {
-        assertThat(check(ALL, List.of(new WatchStep.Synced(BASE, Map.of())))).isNotEmpty();
-        assertThat(check(ALL, List.of(new WatchStep.Synced(last(), states.get(3)))))
+        assertThat(check(ALL, List.of(new DeliveredWatchUpdate.Synced(BASE, Map.of()))))
+                .isNotEmpty();
+        assertThat(check(ALL, List.of(new DeliveredWatchUpdate.Synced(last(), states.get(3)))))
                 .isNotEmpty();
     }
 
-    private List<Violation> check(Predicate<Instance> filter, List<WatchStep> steps) {
+    private List<GuaranteeViolation> check(Predicate<Instance> filter, List<DeliveredWatchUpdate> steps) {
         return new WatchChecker("w", filter, truth).check(steps);
     }
 
@@ -165,9 +169,9 @@ class WatchCheckerTest {
     }
 
     /** Returns the steps that a correct watch delivers: a snapshot, then one step for each revision that affects a matching instance. */
-    private List<WatchStep> correctSteps(Predicate<Instance> filter) {
-        List<WatchStep> steps = new ArrayList<>();
-        steps.add(new WatchStep.Synced(BASE, matching(filter, BASE)));
+    private List<DeliveredWatchUpdate> correctSteps(Predicate<Instance> filter) {
+        List<DeliveredWatchUpdate> steps = new ArrayList<>();
+        steps.add(new DeliveredWatchUpdate.Synced(BASE, matching(filter, BASE)));
         long from = BASE;
         for (WatchEvent event : events) {
             Instance before = states.get((int) (event.getRevision() - 1 - BASE)).get(event.getKey());
@@ -181,14 +185,14 @@ class WatchCheckerTest {
                     seen.setKind(
                             matched ? WatchEventKind.WATCH_EVENT_KIND_CHANGED : WatchEventKind.WATCH_EVENT_KIND_JOINED);
                 }
-                steps.add(new WatchStep.Changed(from, event.getRevision(), false, List.of(seen.build())));
+                steps.add(new DeliveredWatchUpdate.Changed(from, event.getRevision(), false, List.of(seen.build())));
                 from = event.getRevision();
             }
         }
         return steps;
     }
 
-    private WatchStep coalesced(Predicate<Instance> filter, long from, long to) {
+    private DeliveredWatchUpdate coalesced(Predicate<Instance> filter, long from, long to) {
         Map<InstanceKey, Instance> before = matching(filter, from);
         Map<InstanceKey, Instance> after = matching(filter, to);
         List<WatchEvent> net = new ArrayList<>();
@@ -211,7 +215,7 @@ class WatchCheckerTest {
                         .build());
             }
         }
-        return new WatchStep.Changed(from, to, true, net);
+        return new DeliveredWatchUpdate.Changed(from, to, true, net);
     }
 
     private Map<InstanceKey, Instance> matching(Predicate<Instance> filter, long revision) {
@@ -224,8 +228,8 @@ class WatchCheckerTest {
         return matching;
     }
 
-    private static long position(List<WatchStep> steps) {
-        WatchStep step = steps.get(steps.size() - 1);
+    private static long position(List<DeliveredWatchUpdate> steps) {
+        DeliveredWatchUpdate step = steps.get(steps.size() - 1);
         return step.toRevision();
     }
 

@@ -59,17 +59,17 @@ class AccessControlModelMatchesNodeTest {
         for (int i = 0; i < 100; i++) {
             LogEntry next = log.next(node.image());
             Entry entry = withAccessControl(next, model);
-            List<CommandEffect> effects =
+            List<ModelCommandResult> effects =
                     model.apply(next.header().logIndex(), next.header().term(), entry);
             var commands =
                     LogEntryCodec.decode(ByteBuffer.wrap(entry.toByteArray())).commands();
             node.beginEntry(next.header());
-            for (CommandEffect effect : effects) {
+            for (ModelCommandResult effect : effects) {
                 var result = node.apply(commands.get(effect.position().commandIndex()))
                         .result();
                 assertThat(effect)
                         .as("%s", effect)
-                        .returns(OutcomeCodec.toProto(result.outcome()), CommandEffect::outcome)
+                        .returns(OutcomeCodec.toProto(result.outcome()), ModelCommandResult::outcome)
                         .returns(
                                 result.position().revision(),
                                 each -> each.reported().revision());

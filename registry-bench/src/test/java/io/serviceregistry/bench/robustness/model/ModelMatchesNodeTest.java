@@ -55,7 +55,7 @@ class ModelMatchesNodeTest {
         RegistryModel model = new RegistryModel();
         for (int i = 0; i < ENTRIES; i++) {
             LogEntry entry = next(log, node);
-            List<CommandEffect> effects =
+            List<ModelCommandResult> effects =
                     model.apply(entry.header().logIndex(), entry.header().term(), proto(entry));
             node.beginEntry(entry.header());
             for (int c = 0; c < effects.size(); c++) {
@@ -78,7 +78,7 @@ class ModelMatchesNodeTest {
                 LogEntry entry = next(log, node);
                 RegistryModel model = new RegistryModel(records(node.image()));
                 node.beginEntry(entry.header());
-                List<CommandEffect> effects =
+                List<ModelCommandResult> effects =
                         model.apply(entry.header().logIndex(), entry.header().term(), proto(entry));
                 for (int c = 0; c < effects.size(); c++) {
                     LoggedCommand command = entry.commands().get(c);
@@ -106,7 +106,7 @@ class ModelMatchesNodeTest {
                 LogEntry entry = next(log, node);
                 node.beginEntry(entry.header());
                 entry.commands().forEach(node::apply);
-                for (CommandEffect effect :
+                for (ModelCommandResult effect :
                         model.apply(entry.header().logIndex(), entry.header().term(), proto(entry))) {
                     Outcome outcome = effect.outcome();
                     outcomes.merge(outcome.getOutcomeCase(), 1, Integer::sum);
@@ -167,15 +167,15 @@ class ModelMatchesNodeTest {
         return outcome.getRejected().getReason() == ErrorReason.ERROR_REASON_REQUEST_ID_REUSED_VALUE;
     }
 
-    private static void compare(ApplyResult applied, CommandEffect effect, LoggedCommand command) {
+    private static void compare(ApplyResult applied, ModelCommandResult effect, LoggedCommand command) {
         assertThat(effect.outcome())
                 .as("%s", command)
                 .isEqualTo(OutcomeCodec.toProto(applied.result().outcome()));
         CommandPosition position = applied.result().position();
         assertThat(effect.reported())
                 .as("%s", command)
-                .isEqualTo(new CommandEffect.ResponseInfo(
-                        new LoggedPosition(position.logIndex(), position.commandIndex()),
+                .isEqualTo(new ModelCommandResult.ResponseInfo(
+                        new ModelLogPosition(position.logIndex(), position.commandIndex()),
                         position.revision(),
                         position.timeMillis()));
         List<String> expected = new ArrayList<>();
@@ -196,7 +196,7 @@ class ModelMatchesNodeTest {
 
     private static void compareReads(CatalogView view, RegistryModel model) {
         for (ServiceKey service : view.image().services().keySet()) {
-            ServiceName name = new ServiceName(service.namespace(), service.service());
+            ModelServiceKey name = new ModelServiceKey(service.namespace(), service.service());
             assertThat(model.discover(name, InstanceFilter.INSTANCE_FILTER_ALL))
                     .extracting(ModelMatchesNodeTest::describe)
                     .containsExactlyElementsOf(view.instancesOf(service).stream()
@@ -220,7 +220,7 @@ class ModelMatchesNodeTest {
     private static String describe(Instance instance) {
         return "%s %d %s %s %s %s"
                 .formatted(
-                        InstanceName.of(instance.getSpec().getKey()),
+                        ModelInstanceKey.of(instance.getSpec().getKey()),
                         instance.getModifiedRevision(),
                         instance.getStatus().name().substring("EFFECTIVE_STATUS_".length()),
                         instance.getHeld(),
@@ -230,7 +230,7 @@ class ModelMatchesNodeTest {
 
     private static String scope(io.serviceregistry.proto.v1.Override override) {
         return switch (override.getScopeCase()) {
-            case INSTANCE -> "instance " + InstanceName.of(override.getInstance());
+            case INSTANCE -> "instance " + ModelInstanceKey.of(override.getInstance());
             case SERVICE ->
                 "service " + override.getService().getNamespace() + '/'
                         + override.getService().getService();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.testkit.NodeJvmCommand;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class LeaderFaultsClusterTest {
 
     @Test
     void guaranteesHoldWhileLeadersFail() {
-        RobustnessPlan plan = RobustnessPlan.of(SEED, NodeJvmCommand.forTests(), directory);
+        FaultTestSettings plan = FaultTestSettings.of(SEED, NodeJvmCommand.forTests(), directory);
         System.out.println(
                 "seed " + SEED + "; again, and longer: registry-bench/bin/registry-bench faults --seed " + SEED);
         RobustnessReport report = new FaultScheduleRunner(plan, FaultSchedule.leader(1, 1, 1)).run();

@@ -3,11 +3,11 @@ package io.serviceregistry.bench.robustness.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.serviceregistry.bench.cluster.Violation;
+import io.serviceregistry.bench.cluster.GuaranteeViolation;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan;
-import io.serviceregistry.bench.robustness.harness.RobustnessPlan.Mode;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
+import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
 import io.serviceregistry.bench.robustness.inject.NetworkNamespaces;
 import io.serviceregistry.bench.robustness.inject.PowerLossDisks;
 import io.serviceregistry.node.boot.PlantedBugMain;
@@ -105,10 +105,12 @@ class PlantedFaultsClusterTest {
     }
 
     private static void assertDetected(
-            String planted, String promise, RobustnessPlan plan, FaultSchedule.Factory faults) {
+            String planted, String promise, FaultTestSettings plan, FaultSchedule.Factory faults) {
         long startedNanos = System.nanoTime();
         // Other checkers may report the same bug under other guarantees, so additional violations are allowed.
-        assertThat(violations(plan, faults)).extracting(Violation::promise).contains(promise);
+        assertThat(violations(plan, faults))
+                .extracting(GuaranteeViolation::promise)
+                .contains(promise);
         found(planted, promise, startedNanos);
     }
 
@@ -125,9 +127,11 @@ class PlantedFaultsClusterTest {
         long startedNanos = System.nanoTime();
         RobustnessReport report = new PowerLossScenario(plan("LATE_FORCES"), CUTS).run();
         System.out.println(report.text());
-        assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
-        String promises =
-                report.violations().stream().map(Violation::promise).distinct().collect(Collectors.joining(", "));
+        assertThat(report.violations()).extracting(GuaranteeViolation::promise).contains("AckedMeansDurable");
+        String promises = report.violations().stream()
+                .map(GuaranteeViolation::promise)
+                .distinct()
+                .collect(Collectors.joining(", "));
         found("entries are acknowledged before their fsync", promises, startedNanos);
     }
 
@@ -137,17 +141,17 @@ class PlantedFaultsClusterTest {
         long startNanos = System.nanoTime();
         RobustnessReport report = new FileCorruptionScenario(plan("NO_VOTING_FENCE"), DAMAGED_FILES).run();
         System.out.println(report.text());
-        assertThat(report.violations()).extracting(Violation::promise).contains("AckedMeansDurable");
+        assertThat(report.violations()).extracting(GuaranteeViolation::promise).contains("AckedMeansDurable");
         found("a node that has lost log entries votes", "AckedMeansDurable", startNanos);
     }
 
-    private RobustnessPlan plan(String planted) {
+    private FaultTestSettings plan(String planted) {
         return plan(CORRECT.plusFlags(List.of("-Dplanted=" + planted))
                 .withMain(PlantedBugMain.class.getName(), testCode()));
     }
 
-    private RobustnessPlan plan(NodeJvmCommand java) {
-        return RobustnessPlan.of(SEED, java, directory).with(Mode.STOP_AT_FIRST);
+    private FaultTestSettings plan(NodeJvmCommand java) {
+        return FaultTestSettings.of(SEED, java, directory).with(Mode.STOP_AT_FIRST);
     }
 
     /** Returns the location of the node's test classes, which is a directory or a jar depending on the build. */
@@ -160,7 +164,7 @@ class PlantedFaultsClusterTest {
                 .toPath();
     }
 
-    private static List<Violation> violations(RobustnessPlan plan, FaultSchedule.Factory faults) {
+    private static List<GuaranteeViolation> violations(FaultTestSettings plan, FaultSchedule.Factory faults) {
         System.out.println("seed " + SEED);
         RobustnessReport report = new FaultScheduleRunner(plan, faults).run();
         System.out.println(report.text());

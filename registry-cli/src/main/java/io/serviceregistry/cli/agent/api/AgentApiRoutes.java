@@ -8,9 +8,9 @@ import io.serviceregistry.cli.agent.Agent;
 import io.serviceregistry.cli.agent.ManagedInstanceStatus;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.DefinitionReader;
-import io.serviceregistry.cli.agent.definition.DocumentMapping;
-import io.serviceregistry.cli.agent.definition.DocumentParser;
-import io.serviceregistry.cli.agent.definition.DocumentValue;
+import io.serviceregistry.cli.agent.definition.YamlMapping;
+import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.agent.definition.YamlValue;
 import io.serviceregistry.cli.output.json.InstanceJson;
 import io.serviceregistry.client.Check;
 import io.serviceregistry.client.InstanceKey;
@@ -54,7 +54,7 @@ final class AgentApiRoutes {
             throw new DefinitionException(
                     LOCATION, "parameters " + uri.parameters().keySet() + " (expected: of " + PARAMETERS + ')');
         }
-        DocumentValue namespace = parameter(uri, "namespace", InstanceKey.DEFAULT_NAMESPACE);
+        YamlValue namespace = parameter(uri, "namespace", InstanceKey.DEFAULT_NAMESPACE);
         Matcher service = SERVICE.matcher(uri.rawPath());
         Matcher instance = INSTANCE.matcher(uri.rawPath());
         if (method.equals("GET") && service.matches()) {
@@ -78,8 +78,7 @@ final class AgentApiRoutes {
                 .asFuture();
     }
 
-    private CompletableFuture<AgentResponse> discover(
-            DocumentValue namespace, DocumentValue service, QueryStringDecoder uri) {
+    private CompletableFuture<AgentResponse> discover(YamlValue namespace, YamlValue service, QueryStringDecoder uri) {
         String after = parameter(uri, "after", "").text();
         return views.discover(
                 ViewQuery.of(service.name(DefinitionReader.MAX_NAME))
@@ -90,11 +89,11 @@ final class AgentApiRoutes {
 
     private AgentResponse change(InstanceKey key, Matcher path, boolean put, String body) {
         if (path.group(4) != null) {
-            DocumentMapping report = new DocumentMapping(DocumentParser.json(LOCATION, body));
+            YamlMapping report = new YamlMapping(YamlOrJsonParser.json(LOCATION, body));
             Check check = new Check(
                     segment("name", path.group(4)).text(),
                     report.required("status").status(),
-                    report.find("output").map(DocumentValue::text).orElse(""));
+                    report.find("output").map(YamlValue::text).orElse(""));
             report.rejectUnknownKeys();
             return responseFor(agent.report(key, check), "ttl check " + check.name() + " of " + key);
         }
@@ -138,13 +137,12 @@ final class AgentApiRoutes {
         return new AgentResponse(200, json);
     }
 
-    private static DocumentValue parameter(QueryStringDecoder uri, String name, String otherwise) {
-        return DocumentValue.of(
-                LOCATION, name, String.join(",", uri.parameters().getOrDefault(name, List.of(otherwise))));
+    private static YamlValue parameter(QueryStringDecoder uri, String name, String otherwise) {
+        return YamlValue.of(LOCATION, name, String.join(",", uri.parameters().getOrDefault(name, List.of(otherwise))));
     }
 
     /** Decodes a URL path segment. Unlike in a query string, a plus sign does not mean a space. */
-    private static DocumentValue segment(String name, String raw) {
-        return DocumentValue.of(LOCATION, name, new QueryStringDecoder(raw).path());
+    private static YamlValue segment(String name, String raw) {
+        return YamlValue.of(LOCATION, name, new QueryStringDecoder(raw).path());
     }
 }

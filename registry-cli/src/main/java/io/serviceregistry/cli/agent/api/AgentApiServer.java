@@ -56,7 +56,7 @@ public final class AgentApiServer implements AutoCloseable {
 
     private final EventLoopGroup eventLoop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("agent-api", true), NioIoHandler.newFactory());
-    private final LocalRequestGuard guard;
+    private final BrowserRequestGuard guard;
     private final AgentApiRoutes routes;
     private final Consumer<String> warnings;
 
@@ -68,7 +68,7 @@ public final class AgentApiServer implements AutoCloseable {
     /** Creates the server. If {@code token} is not null, requests must present it as a bearer token. */
     public AgentApiServer(Agent agent, RegistryClient client, @Nullable String token, Consumer<String> warnings) {
         this.warnings = warnings;
-        guard = new LocalRequestGuard(token);
+        guard = new BrowserRequestGuard(token);
         routes = new AgentApiRoutes(agent, new ServiceViewCache(client, eventLoop));
     }
 

@@ -62,12 +62,12 @@ public final class AgentCheckRunner implements AutoCloseable {
             return run.apply(engine.grpc(grpc.target(), grpc.service()))::close;
         }
         if (kind instanceof CheckKind.Command command) {
-            return run.apply(new CommandProber(command, commands, log))::close;
+            return run.apply(new ScriptCheckProber(command, commands, log))::close;
         }
         if (kind instanceof CheckKind.Alias alias) {
             ServiceView view = client.view(ViewQuery.of(alias.aliased().service())
                     .inNamespace(alias.aliased().namespace()));
-            PeriodicHealthCheck running = run.apply(new AliasProber(view, alias.aliased()));
+            PeriodicHealthCheck running = run.apply(new AliasCheckProber(view, alias.aliased()));
             return () -> {
                 running.close();
                 view.close();

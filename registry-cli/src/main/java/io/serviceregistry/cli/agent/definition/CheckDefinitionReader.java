@@ -35,8 +35,8 @@ final class CheckDefinitionReader {
         this.folder = folder;
     }
 
-    CheckDefinition read(DocumentValue entry) {
-        DocumentMapping check = new DocumentMapping(entry);
+    CheckDefinition read(YamlValue entry) {
+        YamlMapping check = new YamlMapping(entry);
         List<String> kinds =
                 KINDS.stream().filter(kind -> check.find(kind).isPresent()).toList();
         if (kinds.isEmpty()) { // a key without a value, such as "tcp:"
@@ -48,7 +48,7 @@ final class CheckDefinitionReader {
             throw entry.invalid("exactly one of " + String.join(", ", KINDS));
         }
         String kind = kinds.get(0);
-        DocumentValue value = check.required(kind);
+        YamlValue value = check.required(kind);
         CheckKind checkKind = switch (kind) {
             case "http" -> http(value, check);
             case "tcp" -> tcp(value, check);
@@ -61,12 +61,12 @@ final class CheckDefinitionReader {
                 check.find("name").map(this::givenName).orElseGet(() -> unusedName(kind)),
                 checkKind,
                 checkKind instanceof CheckKind.Ttl ? DEFAULT : schedule(check),
-                check.find("initial").map(DocumentValue::status).orElse(CheckStatus.CRITICAL));
+                check.find("initial").map(YamlValue::status).orElse(CheckStatus.CRITICAL));
         check.rejectUnknownKeys();
         return definition;
     }
 
-    private String givenName(DocumentValue value) {
+    private String givenName(YamlValue value) {
         String name = value.name(DefinitionReader.MAX_SHORT_NAME);
         if (!names.add(name)) {
             throw value.invalid("a name that no other check of the instance has");
@@ -82,7 +82,7 @@ final class CheckDefinitionReader {
         return name;
     }
 
-    private static ProbeSchedule schedule(DocumentMapping check) {
+    private static ProbeSchedule schedule(YamlMapping check) {
         Duration interval = check.find("interval")
                 .map(value -> value.duration(MIN_DURATION, MAX_DURATION))
                 .orElse(DEFAULT.interval());
@@ -100,7 +100,7 @@ final class CheckDefinitionReader {
                 failures);
     }
 
-    private CheckKind http(DocumentValue value, DocumentMapping check) {
+    private CheckKind http(YamlValue value, YamlMapping check) {
         String text = value.literal();
         boolean isPath = text.isEmpty() || text.startsWith("/");
         if (!isPath && !text.matches("(?i)https?://[^@/?#]+([/?#].*)?")) {
@@ -119,27 +119,23 @@ final class CheckDefinitionReader {
                         check.find("statuses").map(list -> list.list(MAX_ITEMS)).orElse(List.of()).stream()
                                 .map(status -> status.number(200, 599))
                                 .toList(),
-                        check.find("body-contains").map(DocumentValue::text).orElse("")));
+                        check.find("body-contains").map(YamlValue::text).orElse("")));
     }
 
-    private static String method(DocumentValue method, DocumentMapping check) {
+    private static String method(YamlValue method, YamlMapping check) {
         if (method.keyword().equals("head")
-                && !check.find("body-contains")
-                        .map(DocumentValue::text)
-                        .orElse("")
-                        .isEmpty()) {
+                && !check.find("body-contains").map(YamlValue::text).orElse("").isEmpty()) {
             throw method.invalid("a method whose response has a body, because body-contains is set");
         }
         return method.name(DefinitionReader.MAX_SHORT_NAME);
     }
 
-    private static Map<String, String> headers(DocumentValue pairs) {
+    private static Map<String, String> headers(YamlValue pairs) {
         Map<String, String> headers = new HashMap<>();
-        for (DocumentValue header : pairs.pairs(MAX_ITEMS)) {
+        for (YamlValue header : pairs.pairs(MAX_ITEMS)) {
             // If the ": " is missing, YAML makes the value part of the name. Redact it, because it may be a secret.
             String written = header.key().strip().replaceFirst("(?s)([:=\\s]).+", "$1<value>");
-            String name =
-                    DocumentValue.of(header.location(), pairs.key(), written).name(DefinitionReader.MAX_NAME);
+            String name = YamlValue.of(header.location(), pairs.key(), written).name(DefinitionReader.MAX_NAME);
             String value = header.literal();
             if (!value.matches("[ -~]*")) { // the error omits the value, which may be a secret
                 throw new DefinitionException(header.location(), name + ": its value (expected: one line of ASCII)");
@@ -149,7 +145,7 @@ final class CheckDefinitionReader {
         return headers;
     }
 
-    private CheckKind tcp(DocumentValue value, DocumentMapping check) {
+    private CheckKind tcp(YamlValue value, YamlMapping check) {
         String text = value.literal();
         if (!text.isEmpty() && text.indexOf(':') <= 0) {
             throw value.invalid("host and port, such as 127.0.0.1:9000, or nothing after tcp: for the endpoint");
@@ -160,15 +156,15 @@ final class CheckDefinitionReader {
                         : target(text.contains("://") ? text : "tcp://" + text, value, check));
     }
 
-    private CheckKind grpc(DocumentValue value, DocumentMapping check) {
+    private CheckKind grpc(YamlValue value, YamlMapping check) {
         if (value.text().contains(":")) {
             throw value.invalid("the name of a service, or nothing; an address belongs in endpoint");
         }
         return new CheckKind.Grpc(endpoint(value, check), value.literal());
     }
 
-    private ProbeTarget endpoint(DocumentValue kind, DocumentMapping check) {
-        DocumentValue chosen = check.find("endpoint").orElse(DocumentValue.of(kind.location(), "endpoint", ""));
+    private ProbeTarget endpoint(YamlValue kind, YamlMapping check) {
+        YamlValue chosen = check.find("endpoint").orElse(YamlValue.of(kind.location(), "endpoint", ""));
         String text = chosen.literal();
         if (text.contains("://")) {
             return target(text, chosen, check);
@@ -180,34 +176,34 @@ final class CheckDefinitionReader {
                 .orElseThrow(() -> chosen.invalid("an endpoint that the instance has, or a URI"));
     }
 
-    private static ProbeTarget target(String text, DocumentValue origin, DocumentMapping check) {
+    private static ProbeTarget target(String text, YamlValue origin, YamlMapping check) {
         EndpointUri uri = EndpointUri.read(text).orElseThrow(() -> origin.invalid("an address with host and port"));
         return new ProbeTarget(
                 uri.host(),
                 uri.port(),
                 Set.of("https", "grpcs", "wss").contains(uri.scheme()),
-                check.find("skip-verify").map(DocumentValue::flag).orElse(false));
+                check.find("skip-verify").map(YamlValue::flag).orElse(false));
     }
 
-    private CheckKind command(DocumentValue value) {
+    private CheckKind command(YamlValue value) {
         if (folder == null) {
             throw new DefinitionException( // omits the command, which may contain a password
                     value.location(),
                     "command: not allowed (expected: another kind of check: only the agent's files can have commands)");
         }
         List<String> words =
-                value.list(MAX_ITEMS).stream().map(DocumentValue::rawText).toList();
+                value.list(MAX_ITEMS).stream().map(YamlValue::rawText).toList();
         if (value.isNull() || words.isEmpty() || words.get(0).isBlank()) {
             throw value.invalid("a program with its arguments, or a line for the shell");
         }
         return new CheckKind.Command(value.isList() ? words : List.of("/bin/sh", "-c", value.text()), folder);
     }
 
-    private CheckKind alias(DocumentValue value) {
+    private CheckKind alias(YamlValue value) {
         if (value.isText()) {
             throw value.invalid("{service: NAME}, optionally with id and namespace");
         }
-        DocumentMapping alias = new DocumentMapping(value);
+        YamlMapping alias = new YamlMapping(value);
         InstanceKey other = new InstanceKey(
                 alias.find("namespace")
                         .map(name -> name.name(DefinitionReader.MAX_NAME))

@@ -44,8 +44,8 @@ final class DefinitionLinter {
     }
 
     /** Lints a valid entry of {@code services}, or one of its health checks. */
-    void checkEntry(DocumentValue entry) {
-        for (DocumentValue value : entry.children()) {
+    void checkEntry(YamlValue entry) {
+        for (YamlValue value : entry.children()) {
             switch (value.key().toLowerCase(Locale.ROOT)) {
                 case "id" -> checkId(value);
                 case "check", "checks" -> value.list(Integer.MAX_VALUE).forEach(this::checkEntry);
@@ -64,7 +64,7 @@ final class DefinitionLinter {
     }
 
     /** Reports a variable in an instance id. It is not expanded, so every host would register the same id and only one would remain. */
-    private void checkId(DocumentValue id) {
+    private void checkId(YamlValue id) {
         if (VARIABLE.matcher(id.text()).find()) {
             errors.add(at(id) + NOT_EXPANDED);
         } else if (LOWER_CASE_VARIABLE.matcher(id.text()).find()) {
@@ -72,7 +72,7 @@ final class DefinitionLinter {
         }
     }
 
-    private void checkText(DocumentValue value) {
+    private void checkText(YamlValue value) {
         if (!value.isText()) {
             value.children().forEach(this::checkText);
         } else if (VARIABLE_AS_WORD.matcher(value.text()).find()) {
@@ -82,7 +82,7 @@ final class DefinitionLinter {
         }
     }
 
-    private void checkArgument(DocumentValue argument) {
+    private void checkArgument(YamlValue argument) {
         String text = argument.rawText();
         if (text.equals("~") || text.startsWith("~/") || VARIABLE.matcher(text).matches()) {
             warnings.add(at(argument)
@@ -91,21 +91,21 @@ final class DefinitionLinter {
     }
 
     /** Warns about a comma in a single tag or endpoint. The value is not split, because commas are valid in tags and URIs. */
-    private void checkSingle(DocumentValue value) {
+    private void checkSingle(YamlValue value) {
         if (value.isText() && value.text().contains(",")) {
             warnings.add("%s: has a comma, and is read as one %s (for several, write %2$ss: [a, b])"
                     .formatted(at(value), value.key()));
         }
     }
 
-    private void checkNull(DocumentValue value) {
+    private void checkNull(YamlValue value) {
         if (value.isNull() && !value.rawText().isEmpty()) {
             warnings.add(at(value) + ": " + value.rawText()
                     + " is read as an empty string (use quotes for the literal text)");
         }
     }
 
-    private static String at(DocumentValue value) {
+    private static String at(YamlValue value) {
         return value.location() + ": " + value.key();
     }
 }

@@ -50,14 +50,14 @@ public final class DefinitionReader {
 
     /** Parses all definitions of a file. Only definitions from files may contain command checks. */
     static List<InstanceDefinition> ofFile(Path file, String text, DefinitionLinter linter) {
-        DocumentMapping root = new DocumentMapping(DocumentParser.ofFile(file, text, linter));
+        YamlMapping root = new YamlMapping(YamlOrJsonParser.ofFile(file, text, linter));
         rejectConsulFormat(root);
-        List<DocumentValue> services = root.find("services")
+        List<YamlValue> services = root.find("services")
                 .orElseThrow(() -> root.required("services").invalid("a list; for none, write services: []"))
                 .list(MAX_INSTANCES);
         root.rejectUnknownKeys();
         Map<InstanceKey, InstanceDefinition> all = new LinkedHashMap<>();
-        for (DocumentValue service : services) {
+        for (YamlValue service : services) {
             InstanceDefinition definition =
                     read(service, null, file.toAbsolutePath().getParent());
             InstanceDefinition first = all.putIfAbsent(definition.key(), definition);
@@ -72,12 +72,11 @@ public final class DefinitionReader {
     /**
      * Rejects Consul service definitions, which have a top-level {@code service} or {@code services} with entries that use {@code name}.
      */
-    private static void rejectConsulFormat(DocumentMapping root) {
-        Optional<DocumentValue> entries = root.peek("services").or(() -> root.peek("service"));
-        for (DocumentValue entry :
-                entries.map(value -> value.list(MAX_INSTANCES)).orElse(List.of())) {
+    private static void rejectConsulFormat(YamlMapping root) {
+        Optional<YamlValue> entries = root.peek("services").or(() -> root.peek("service"));
+        for (YamlValue entry : entries.map(value -> value.list(MAX_INSTANCES)).orElse(List.of())) {
             if (!entry.isText() && !entry.isList()) {
-                DocumentMapping keys = new DocumentMapping(entry);
+                YamlMapping keys = new YamlMapping(entry);
                 if (keys.peek("name").isPresent() && keys.peek("service").isEmpty()) {
                     throw new DefinitionException(
                             entry.location(),
@@ -93,12 +92,12 @@ public final class DefinitionReader {
      *
      * @param key the instance key, or null to read it from the entry
      */
-    public static InstanceDefinition ofEntry(DocumentValue entry, @Nullable InstanceKey key) {
+    public static InstanceDefinition ofEntry(YamlValue entry, @Nullable InstanceKey key) {
         return read(entry, key, null);
     }
 
     /** Returns an instance key, validated against the registry's naming rules. */
-    public static InstanceKey key(DocumentValue namespace, DocumentValue service, DocumentValue id) {
+    public static InstanceKey key(YamlValue namespace, YamlValue service, YamlValue id) {
         return new InstanceKey(namespace.name(MAX_NAME), service.name(MAX_NAME), id.printableAscii(MAX_NAME));
     }
 
@@ -109,8 +108,8 @@ public final class DefinitionReader {
                 second.key() + " is already defined by " + first.location() + " (expected: a unique id)");
     }
 
-    private static InstanceDefinition read(DocumentValue entry, @Nullable InstanceKey key, @Nullable Path folder) {
-        DocumentMapping section = new DocumentMapping(entry);
+    private static InstanceDefinition read(YamlValue entry, @Nullable InstanceKey key, @Nullable Path folder) {
+        YamlMapping section = new YamlMapping(entry);
         List<Endpoint> endpoints = endpoints(section.list("endpoint", MAX_ENDPOINTS));
         InstanceSpec spec = new InstanceSpec(
                 key == null ? keyOf(section, endpoints, entry.location()) : key,
@@ -126,7 +125,7 @@ public final class DefinitionReader {
                 ReportedStatus.UP,
                 List.of(),
                 lease(section));
-        List<DocumentValue> checks = section.list("check", MAX_CHECKS);
+        List<YamlValue> checks = section.list("check", MAX_CHECKS);
         section.rejectUnknownKeys();
         return new InstanceDefinition(
                 spec,
@@ -136,22 +135,21 @@ public final class DefinitionReader {
                 entry.location());
     }
 
-    private static InstanceKey keyOf(DocumentMapping section, List<Endpoint> endpoints, String location) {
-        Optional<DocumentValue> address = endpoints.stream()
+    private static InstanceKey keyOf(YamlMapping section, List<Endpoint> endpoints, String location) {
+        Optional<YamlValue> address = endpoints.stream()
                 .findFirst()
                 .flatMap(first -> EndpointUri.read(first.uri()))
-                .map(uri -> DocumentValue.of(location, "id", NetUtil.toSocketAddressString(uri.host(), uri.port())));
+                .map(uri -> YamlValue.of(location, "id", NetUtil.toSocketAddressString(uri.host(), uri.port())));
         return key(
-                section.find("namespace")
-                        .orElse(DocumentValue.of(location, "namespace", InstanceKey.DEFAULT_NAMESPACE)),
+                section.find("namespace").orElse(YamlValue.of(location, "namespace", InstanceKey.DEFAULT_NAMESPACE)),
                 section.required("service"),
                 section.find("id").or(() -> address).orElseGet(() -> section.required("id")));
     }
 
-    private static List<Endpoint> endpoints(List<DocumentValue> values) {
+    private static List<Endpoint> endpoints(List<YamlValue> values) {
         List<Endpoint> endpoints = new ArrayList<>();
         Set<String> names = new HashSet<>();
-        for (DocumentValue value : values) {
+        for (YamlValue value : values) {
             String text = value.printableAscii(MAX_URI);
             Matcher named = NAMED.matcher(text);
             Endpoint endpoint = named.matches() ? new Endpoint(named.group(1), named.group(2)) : Endpoint.of(text);
@@ -174,12 +172,11 @@ public final class DefinitionReader {
         }
     }
 
-    private static Map<String, String> metadata(DocumentValue pairs) {
+    private static Map<String, String> metadata(YamlValue pairs) {
         Map<String, String> metadata = new LinkedHashMap<>();
         int bytes = 0;
-        for (DocumentValue pair : pairs.pairs(MAX_LABELS)) {
-            metadata.put(
-                    DocumentValue.of(pair.location(), pairs.key(), pair.key()).printableAscii(MAX_LABEL), pair.text());
+        for (YamlValue pair : pairs.pairs(MAX_LABELS)) {
+            metadata.put(YamlValue.of(pair.location(), pairs.key(), pair.key()).printableAscii(MAX_LABEL), pair.text());
             bytes += pair.key().length() + pair.text().getBytes(UTF_8).length;
             if (bytes > MAX_METADATA_BYTES) {
                 throw new DefinitionException(
@@ -191,7 +188,7 @@ public final class DefinitionReader {
         return metadata;
     }
 
-    private static LeasePolicy lease(DocumentMapping section) {
+    private static LeasePolicy lease(YamlMapping section) {
         LeasePolicy lease = section.find("ttl")
                 .map(ttl -> LeasePolicy.ofTtl(ttl.duration(Duration.ofSeconds(1), Duration.ofDays(1))))
                 .orElse(LeasePolicy.DEFAULT);

@@ -11,10 +11,10 @@ import io.serviceregistry.cli.agent.definition.CheckDefinition;
 import io.serviceregistry.cli.agent.definition.CheckKind;
 import io.serviceregistry.cli.agent.definition.DefinitionException;
 import io.serviceregistry.cli.agent.definition.DefinitionReader;
-import io.serviceregistry.cli.agent.definition.DefinitionSet;
-import io.serviceregistry.cli.agent.definition.DocumentParser;
-import io.serviceregistry.cli.agent.definition.DocumentValue;
 import io.serviceregistry.cli.agent.definition.InstanceDefinition;
+import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
+import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.agent.definition.YamlValue;
 import io.serviceregistry.client.CheckStatus;
 import io.serviceregistry.client.grpc.EndpointUri;
 import java.time.Duration;
@@ -68,7 +68,7 @@ final class ContainerLabelReader {
      *
      * @param incarnations returns the {@linkplain InstanceDefinition#incarnation incarnation} for the id of a running container
      */
-    static DefinitionSet read(JsonNode containers, ToLongFunction<String> incarnations) {
+    static InstanceDefinitionSet read(JsonNode containers, ToLongFunction<String> incarnations) {
         List<InstanceDefinition> definitions = new ArrayList<>();
         List<String> errors = new ArrayList<>();
         for (JsonNode container : containers) {
@@ -81,7 +81,7 @@ final class ContainerLabelReader {
                 }
             }
         }
-        return DefinitionSet.of(definitions, errors);
+        return InstanceDefinitionSet.of(definitions, errors);
     }
 
     private InstanceDefinition definition(ToLongFunction<String> incarnations) {
@@ -100,7 +100,7 @@ final class ContainerLabelReader {
             String address = network.address(findLabel("network"));
             String scheme = findLabel("scheme")
                     .map(label ->
-                            DocumentValue.of(location, "registry.scheme", label).name(32))
+                            YamlValue.of(location, "registry.scheme", label).name(32))
                     .orElse(udp ? "udp" : "http");
             String port = findPort().orElseGet(() -> network.onlyPort(udp ? "udp" : "tcp"));
             String own = uri(scheme, address, "registry.port", port);
@@ -122,7 +122,7 @@ final class ContainerLabelReader {
                 check.put("tcp", "");
             }
         }
-        InstanceDefinition labelled = DefinitionReader.ofEntry(DocumentParser.json(location, entry.toString()), null);
+        InstanceDefinition labelled = DefinitionReader.ofEntry(YamlOrJsonParser.json(location, entry.toString()), null);
         List<CheckDefinition> checks = new ArrayList<>(labelled.checks());
         findHealthCheck().ifPresent(checks::add);
         return new InstanceDefinition(labelled.spec(), checks, labelled.location(), incarnations.applyAsLong(id));
@@ -154,7 +154,7 @@ final class ContainerLabelReader {
     private String uri(String scheme, String host, String portLabel, String port) {
         return scheme + "://"
                 + NetUtil.toSocketAddressString(
-                        host, DocumentValue.of(location, portLabel, port).number(1, 65_535));
+                        host, YamlValue.of(location, portLabel, port).number(1, 65_535));
     }
 
     /** Returns the result of the container's HEALTHCHECK as a check, if it has one. */

@@ -28,8 +28,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.serviceregistry.cli.agent.definition.DefinitionSet;
 import io.serviceregistry.cli.agent.definition.InstanceDefinition;
+import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
 import io.serviceregistry.client.InstanceKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -71,7 +71,7 @@ public final class DockerWatcher implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final Path socket;
-    private final Consumer<DefinitionSet> listener;
+    private final Consumer<InstanceDefinitionSet> listener;
     private final EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("agent-docker", true), NioIoHandler.newFactory());
     private final ContainerRestartTracker incarnations = new ContainerRestartTracker();
@@ -82,7 +82,7 @@ public final class DockerWatcher implements AutoCloseable {
     private long ticks;
 
     /** Starts watching the Docker engine at {@code socket}. The listener must not block. */
-    public DockerWatcher(Path socket, Consumer<DefinitionSet> listener) {
+    public DockerWatcher(Path socket, Consumer<InstanceDefinitionSet> listener) {
         this.socket = socket;
         this.listener = listener;
         var unused = eventLoop.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -132,7 +132,7 @@ public final class DockerWatcher implements AutoCloseable {
     private void onFailure(Throwable cause) {
         String why =
                 Objects.requireNonNullElse(cause.getMessage(), cause.getClass().getSimpleName());
-        listener.accept(new DefinitionSet(known, List.of("Docker at " + socket + ": " + why + "; retrying")));
+        listener.accept(new InstanceDefinitionSet(known, List.of("Docker at " + socket + ": " + why + "; retrying")));
     }
 
     /** Handles Docker's event stream. The response headers count as an event, so that a listing covers any earlier changes. */
@@ -184,7 +184,7 @@ public final class DockerWatcher implements AutoCloseable {
                 throw new IOException("returned " + response.status() + " without a list of containers");
             }
             incarnations.update(containers);
-            DefinitionSet definitions = ContainerLabelReader.read(containers, incarnations::incarnationOf);
+            InstanceDefinitionSet definitions = ContainerLabelReader.read(containers, incarnations::incarnationOf);
             known = definitions.instances();
             listener.accept(definitions);
             var unused = context.close();

@@ -7,12 +7,12 @@ import io.serviceregistry.cli.certs.NodeSubjectAltNames;
 import io.serviceregistry.cli.certs.WorkloadIdentity;
 import io.serviceregistry.cli.command.common.AtomicOutputFile;
 import io.serviceregistry.cli.command.common.CliCommand;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.CertsJson;
-import io.serviceregistry.cli.output.text.CertsText;
+import io.serviceregistry.cli.output.text.CertificateFormatter;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ public final class CertsCommand extends CommandGroup {
             CertsFolder folder = nodes.folder();
             List<NodeCertificate> issued =
                     folder.init(nodes.namesIn(clusterId), session.clock().now());
-            printIssued(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
+            printIssued(session, folder, issued, List.of(), CertificateFormatter.howToUse(folder, issued.get(0)));
         }
     }
 
@@ -75,7 +75,7 @@ public final class CertsCommand extends CommandGroup {
             List<NodeSubjectAltNames> added = nodes.namesIn(clusterId == null ? clusterOf(folder) : clusterId);
             added.forEach(node -> AtomicOutputFile.requireReplaceable(folder.certificateOf(node.nodeId()), force));
             List<NodeCertificate> issued = folder.issue(added, session.clock().now());
-            printIssued(session, folder, issued, List.of(), CertsText.howToUse(folder, issued.get(0)));
+            printIssued(session, folder, issued, List.of(), CertificateFormatter.howToUse(folder, issued.get(0)));
         }
 
         private static String clusterOf(CertsFolder folder) {
@@ -191,18 +191,18 @@ public final class CertsCommand extends CommandGroup {
     }
 
     private static void printIssued(
-            CliSession session,
+            CliInvocationContext session,
             CertsFolder folder,
             List<NodeCertificate> issued,
             List<ClientCertificate> clients,
             List<String> nextSteps) {
         session.print(CertsJson.of(folder, issued, clients), () -> {
             if (!issued.isEmpty()) {
-                session.terminal().print(CertsText.table(issued));
+                session.terminal().print(CertificateFormatter.table(issued));
                 session.terminal().print("");
             }
             if (!clients.isEmpty()) {
-                session.terminal().print(CertsText.clients(folder, clients));
+                session.terminal().print(CertificateFormatter.clients(folder, clients));
                 session.terminal().print("");
             }
             session.terminal().print(nextSteps);

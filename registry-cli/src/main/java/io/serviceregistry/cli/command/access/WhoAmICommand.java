@@ -1,8 +1,8 @@
 package io.serviceregistry.cli.command.access;
 
 import io.serviceregistry.cli.command.common.CliCommand;
-import io.serviceregistry.cli.output.json.AccessJson;
-import io.serviceregistry.cli.output.text.AccessText;
+import io.serviceregistry.cli.output.json.AccessControlJson;
+import io.serviceregistry.cli.output.text.AccessControlFormatter;
 import io.serviceregistry.client.Identity;
 import picocli.CommandLine.Command;
 
@@ -13,6 +13,8 @@ public final class WhoAmICommand extends CliCommand {
     @Override
     protected void execute() {
         Identity identity = session.client().whoAmI();
-        session.print(AccessJson.identity(identity), () -> session.terminal().print(AccessText.identity(identity)));
+        session.print(
+                AccessControlJson.identity(identity),
+                () -> session.terminal().print(AccessControlFormatter.identity(identity)));
     }
 }

@@ -5,19 +5,19 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.cli.agent.Agent;
 import io.serviceregistry.cli.agent.AgentStateFile;
-import io.serviceregistry.cli.agent.DefinitionSource;
-import io.serviceregistry.cli.agent.SavedInstance;
+import io.serviceregistry.cli.agent.InstanceDefinitionSource;
+import io.serviceregistry.cli.agent.SavedAgentInstance;
 import io.serviceregistry.cli.agent.api.AgentApiServer;
 import io.serviceregistry.cli.agent.check.AgentCheckRunner;
-import io.serviceregistry.cli.agent.definition.DefinitionFiles;
-import io.serviceregistry.cli.agent.definition.DefinitionSet;
+import io.serviceregistry.cli.agent.definition.DefinitionFileWatcher;
+import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
 import io.serviceregistry.cli.agent.docker.DockerWatcher;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.SignalHandlers;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
-import io.serviceregistry.cli.text.UserTextFile;
+import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.client.RegistryClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,12 +43,12 @@ final class AgentRunner {
     /** Timeout of the last lease renewal before a restart. Short, because the leases keep running out while a renewal fails. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(3);
 
-    private final CliSession session;
+    private final CliInvocationContext session;
     private final AgentCommand options;
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private volatile boolean restarting;
 
-    AgentRunner(CliSession session, AgentCommand options) {
+    AgentRunner(CliInvocationContext session, AgentCommand options) {
         this.session = session;
         this.options = options;
     }
@@ -56,7 +56,7 @@ final class AgentRunner {
     /** Runs the agent until it stops, and returns the exit code. */
     int run() throws InterruptedException {
         checkOptions();
-        DefinitionFiles files = options.config == null ? null : new DefinitionFiles(options.config);
+        DefinitionFileWatcher files = options.config == null ? null : new DefinitionFileWatcher(options.config);
         String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
         if (files != null && options.validate) {
             return validate(files.definitions(), files.warnings());
@@ -91,15 +91,15 @@ final class AgentRunner {
         return CliExitCode.OK.number();
     }
 
-    private void serve(Agent agent, @Nullable DefinitionFiles files) throws InterruptedException {
+    private void serve(Agent agent, @Nullable DefinitionFileWatcher files) throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> onShutdown(agent), "leave"));
         // Definition files are read on a separate thread, so a hung disk cannot delay the reporting of check results.
         ScheduledExecutorService reader =
                 Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("agent-files", true));
         Optional<DockerWatcher> docker = Optional.ofNullable(options.dockerSocket)
                 .map(socket -> Path.of(socket.toString().replaceFirst("^unix:", ""))) // accepts the DOCKER_HOST format
-                .map(socket ->
-                        new DockerWatcher(socket, containers -> agent.define(DefinitionSource.DOCKER, containers)));
+                .map(socket -> new DockerWatcher(
+                        socket, containers -> agent.define(InstanceDefinitionSource.DOCKER, containers)));
         try {
             if (files != null) {
                 applyDefinitions(files, agent);
@@ -115,7 +115,7 @@ final class AgentRunner {
         }
     }
 
-    private List<SavedInstance> savedState() {
+    private List<SavedAgentInstance> savedState() {
         try {
             return options.stateFile == null
                     ? List.of()
@@ -128,7 +128,7 @@ final class AgentRunner {
     }
 
     private void prepareRestart(Agent agent) {
-        List<SavedInstance> state = agent.handOver();
+        List<SavedAgentInstance> state = agent.handOver();
         try {
             if (options.stateFile != null) {
                 new AgentStateFile(options.stateFile)
@@ -145,7 +145,7 @@ final class AgentRunner {
                 + (renewed ? "" : "; the last renewal failed"));
     }
 
-    private void reload(DefinitionFiles files, Agent agent) {
+    private void reload(DefinitionFileWatcher files, Agent agent) {
         try {
             if (files.poll()) {
                 applyDefinitions(files, agent);
@@ -155,9 +155,9 @@ final class AgentRunner {
         }
     }
 
-    private void applyDefinitions(DefinitionFiles files, Agent agent) {
-        DefinitionSet definitions = files.definitions();
-        agent.define(DefinitionSource.FILE, definitions);
+    private void applyDefinitions(DefinitionFileWatcher files, Agent agent) {
+        InstanceDefinitionSet definitions = files.definitions();
+        agent.define(InstanceDefinitionSource.FILE, definitions);
         files.warnings().forEach(warning -> log("warning: " + warning));
         log(summary(definitions));
     }
@@ -173,7 +173,7 @@ final class AgentRunner {
                 .join();
     }
 
-    private int validate(DefinitionSet definitions, List<String> warnings) {
+    private int validate(InstanceDefinitionSet definitions, List<String> warnings) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("instances", definitions.instances().size());
@@ -187,7 +187,7 @@ final class AgentRunner {
         return (definitions.errors().isEmpty() ? CliExitCode.OK : CliExitCode.USAGE).number();
     }
 
-    private String summary(DefinitionSet definitions) {
+    private String summary(InstanceDefinitionSet definitions) {
         return "Read " + options.config + "; instances: "
                 + definitions.instances().size() + ", errors: "
                 + definitions.errors().size();
@@ -219,7 +219,7 @@ final class AgentRunner {
 
     private String token(Path file) {
         try {
-            String token = UserTextFile.read(file).strip();
+            String token = UserTextFileReader.read(file).strip();
             require(
                     token.matches("[!-~]{16,}"),
                     "--api-token-file " + file + " (expected: one word of 16 or more ASCII characters)");

@@ -3,7 +3,7 @@ package io.serviceregistry.cli.command.agent;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.template.FileTemplate;
-import io.serviceregistry.cli.text.UserTextFile;
+import io.serviceregistry.cli.text.UserTextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -31,7 +31,7 @@ final class TemplateArguments {
             }
             try {
                 Path source = Path.of(names[0]);
-                FileTemplate template = new FileTemplate(names[0], UserTextFile.read(source), namespace);
+                FileTemplate template = new FileTemplate(names[0], UserTextFileReader.read(source), namespace);
                 sources.add(source.toRealPath());
                 if (templates.put(target(names[1]), template) != null
                         || !Collections.disjoint(sources, templates.keySet())) {

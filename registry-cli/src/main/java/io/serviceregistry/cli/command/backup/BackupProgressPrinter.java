@@ -1,16 +1,16 @@
 package io.serviceregistry.cli.command.backup;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.client.BackupProgress;
 
 /** Prints the progress of a backup download, and a notice if the download restarts from another node. */
 final class BackupProgressPrinter implements BackupProgress, AutoCloseable {
-    private final CliSession session;
+    private final CliInvocationContext session;
     private final ProgressLine line;
     private long previousBytes;
 
-    BackupProgressPrinter(CliSession session) {
+    BackupProgressPrinter(CliInvocationContext session) {
         this.session = session;
         this.line = session.progress();
     }

@@ -1,11 +1,11 @@
 package io.serviceregistry.cli.command.catalog;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
+import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.cli.outcome.ErrorReport;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.cli.output.text.InstanceText;
+import io.serviceregistry.cli.output.text.InstanceFormatter;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.Registration;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class KeepAliveRunner {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10); // the usual grace period of container runtimes
 
-    private final CliSession session;
+    private final CliInvocationContext session;
     private final InstanceSpec spec;
     private final boolean ifAbsent;
     private final CompletableFuture<RegistrationState> finalState = new CompletableFuture<>();
@@ -38,7 +38,7 @@ final class KeepAliveRunner {
     private volatile @Nullable Process command;
     private volatile boolean shuttingDown;
 
-    KeepAliveRunner(CliSession session, InstanceSpec spec, boolean ifAbsent) {
+    KeepAliveRunner(CliInvocationContext session, InstanceSpec spec, boolean ifAbsent) {
         this.session = session;
         this.spec = spec;
         this.ifAbsent = ifAbsent;
@@ -119,7 +119,7 @@ final class KeepAliveRunner {
         session.print(
                 WriteResultJson.registered(spec, registered.leaseId(), registered.revision()),
                 "Registered " + spec.key() + ": lease " + registered.leaseId() + ", revision " + registered.revision()
-                        + "; " + InstanceText.ttl(spec.lease()) + "; kept alive");
+                        + "; " + InstanceFormatter.ttl(spec.lease()) + "; kept alive");
     }
 
     /** Prints the registration's state changes to standard error, because the child command may be using standard output. */
@@ -131,7 +131,7 @@ final class KeepAliveRunner {
         public void refused(AccessRefusedException refusal) {
             refused = true;
             if (wasRegistered) {
-                log(ErrorReport.of(refusal).message() + "; retrying");
+                log(CliErrorReport.of(refusal).message() + "; retrying");
             }
         }
 

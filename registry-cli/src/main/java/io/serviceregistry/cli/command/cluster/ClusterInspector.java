@@ -1,13 +1,13 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.cluster.ClusterReport;
 import io.serviceregistry.cli.cluster.ClusterStatusCollector;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.cluster.MemberDescriptor;
 import io.serviceregistry.cli.cluster.NodeStatusSource;
 import io.serviceregistry.cli.command.common.CliCredentials;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.local.LocalCluster;
-import io.serviceregistry.cli.outcome.ErrorReport;
+import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.Member;
 import io.serviceregistry.client.NodeStatus;
@@ -38,7 +38,7 @@ final class ClusterInspector implements AutoCloseable {
     private final Map<String, String> handshakeFailures = new ConcurrentSkipListMap<>();
 
     private ClusterInspector(
-            CliSession session,
+            CliInvocationContext session,
             List<String> addresses,
             CliCredentials credentials,
             Supplier<List<MemberDescriptor>> targets) {
@@ -54,7 +54,7 @@ final class ClusterInspector implements AutoCloseable {
     }
 
     /** Returns an inspector of the local cluster, which also rechecks the state of the node processes on every poll. */
-    static ClusterInspector of(CliSession session, LocalCluster cluster) {
+    static ClusterInspector of(CliInvocationContext session, LocalCluster cluster) {
         Supplier<List<MemberDescriptor>> targets = () -> cluster.processes().stream()
                 .map(process -> new MemberDescriptor(
                         process.node().id(),
@@ -72,7 +72,7 @@ final class ClusterInspector implements AutoCloseable {
     }
 
     /** Returns an inspector of any cluster. The member list is fetched from one of the given nodes. */
-    static ClusterInspector of(CliSession session, List<String> addresses) {
+    static ClusterInspector of(CliInvocationContext session, List<String> addresses) {
         try (RegistryClient client = session.connect(addresses)) {
             List<MemberDescriptor> targets = client.listMembers().members().stream()
                     .map(ClusterInspector::target)
@@ -83,7 +83,7 @@ final class ClusterInspector implements AutoCloseable {
     }
 
     /** Returns an inspector that uses the given address for each node id, instead of the address that the node advertises. */
-    static ClusterInspector of(CliSession session, Map<String, String> addresses) {
+    static ClusterInspector of(CliInvocationContext session, Map<String, String> addresses) {
         List<MemberDescriptor> targets = new ArrayList<>();
         addresses.forEach((id, address) -> targets.add(new MemberDescriptor(id, address, null, "", null, null)));
         return new ClusterInspector(
@@ -98,11 +98,11 @@ final class ClusterInspector implements AutoCloseable {
         return new MemberDescriptor(member.nodeId(), member.grpcAddress(), http, member.peerAddress(), null, null);
     }
 
-    ClusterReport poll() {
+    ClusterStatusReport poll() {
         return check.collect(targets.get());
     }
 
-    ClusterReport compare() {
+    ClusterStatusReport compare() {
         return check.compare(targets.get());
     }
 
@@ -130,7 +130,7 @@ final class ClusterInspector implements AutoCloseable {
             } catch (RegistryException e) {
                 if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                         .anyMatch(SSLException.class::isInstance)) {
-                    handshakeFailures.put(address, ErrorReport.of(e).line());
+                    handshakeFailures.put(address, CliErrorReport.of(e).line());
                 }
                 return Optional.<NodeStatus>empty();
             }

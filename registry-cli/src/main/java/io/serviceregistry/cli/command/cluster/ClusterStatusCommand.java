@@ -1,12 +1,12 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.cli.output.json.NodeJson;
-import io.serviceregistry.cli.output.text.AccessText;
-import io.serviceregistry.cli.output.text.ClusterText;
-import io.serviceregistry.cli.output.text.TlsText;
+import io.serviceregistry.cli.output.json.NodeStatusJson;
+import io.serviceregistry.cli.output.text.AccessControlFormatter;
+import io.serviceregistry.cli.output.text.ClusterStatusFormatter;
+import io.serviceregistry.cli.output.text.TlsStatusFormatter;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.RegistryException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ public final class ClusterStatusCommand extends CliCommand {
         PollingDeadline deadline = PollingDeadline.of(session.clock(), wait, INTERVAL);
         while (true) {
             try (ClusterInspector inspection = inspection()) {
-                ClusterReport report = inspection.compare();
+                ClusterStatusReport report = inspection.compare();
                 if (report.isHealthy() || !deadline.pause()) {
                     print(report, inspection.handshakeFailures());
                     return;
@@ -52,17 +52,18 @@ public final class ClusterStatusCommand extends CliCommand {
         }
     }
 
-    private void print(ClusterReport report, List<String> handshakeFailures) {
-        session.print(NodeJson.of(report), () -> {
-            session.terminal().print(ClusterText.table(report));
-            ClusterText.restarts(report).forEach(session.terminal()::print);
+    private void print(ClusterStatusReport report, List<String> handshakeFailures) {
+        session.print(NodeStatusJson.of(report), () -> {
+            session.terminal().print(ClusterStatusFormatter.table(report));
+            ClusterStatusFormatter.restarts(report).forEach(session.terminal()::print);
             session.terminal()
-                    .print(TlsText.lines(
+                    .print(TlsStatusFormatter.lines(
                             report, session.clock().now(), session.terminal().style()));
-            AccessText.findModes(report).ifPresent(session.terminal()::print);
+            AccessControlFormatter.findModes(report).ifPresent(session.terminal()::print);
             handshakeFailures.forEach(session.terminal()::notice);
             session.terminal()
-                    .print(ClusterText.summary(report, session.terminal().style()));
+                    .print(ClusterStatusFormatter.summary(
+                            report, session.terminal().style()));
         });
         exitWith((report.isHealthy() ? CliExitCode.OK : CliExitCode.FAILED).number());
     }

@@ -1,25 +1,25 @@
 package io.serviceregistry.cli.command.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.cli.cluster.ClusterReport;
-import io.serviceregistry.cli.command.backup.BackupCommand;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
+import io.serviceregistry.cli.command.backup.BackupCliCommand;
 import io.serviceregistry.cli.command.common.CliCommand;
-import io.serviceregistry.cli.command.option.BesideOldOption;
 import io.serviceregistry.cli.command.option.NoRestartOption;
-import io.serviceregistry.cli.local.LocalApi;
+import io.serviceregistry.cli.command.option.RestoreBesideOldClusterOption;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalClusterSpec;
 import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.local.NodeCommandLine;
 import io.serviceregistry.cli.local.OfflineNodeCommand;
+import io.serviceregistry.cli.local.OptionalNodeApi;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.cli.output.Terminal;
-import io.serviceregistry.cli.output.TextTone;
-import io.serviceregistry.cli.output.json.NodeJson;
-import io.serviceregistry.cli.output.text.ClusterText;
+import io.serviceregistry.cli.output.TerminalColorRole;
+import io.serviceregistry.cli.output.json.NodeStatusJson;
+import io.serviceregistry.cli.output.text.ClusterStatusFormatter;
 import io.serviceregistry.cli.text.ShellQuoting;
 import io.serviceregistry.client.AccessRefusedException;
 import java.io.IOException;
@@ -93,7 +93,7 @@ public final class ClusterUpCommand extends CliCommand {
     private @Nullable Boolean allApis;
 
     @Mixin
-    private BesideOldOption beside = new BesideOldOption();
+    private RestoreBesideOldClusterOption beside = new RestoreBesideOldClusterOption();
 
     @Mixin
     private NoRestartOption restart = new NoRestartOption();
@@ -124,19 +124,19 @@ public final class ClusterUpCommand extends CliCommand {
     }
 
     private void start(LocalCluster cluster) {
-        ClusterReport report =
+        ClusterStatusReport report =
                 new LocalNodeStarter(session, cluster).run(cluster.spec().nodes(), restart);
-        ObjectNode json = NodeJson.of(report);
+        ObjectNode json = NodeStatusJson.of(report);
         if (cluster.spec().allApis()) {
             ObjectNode apis = json.putObject("apis");
-            for (LocalApi api : LocalApi.values()) {
+            for (OptionalNodeApi api : OptionalNodeApi.values()) {
                 addresses(cluster, api).forEach(apis.putArray(api.key())::add);
             }
         }
         session.print(json, () -> print(cluster, report));
     }
 
-    private static List<String> addresses(LocalCluster cluster, LocalApi api) {
+    private static List<String> addresses(LocalCluster cluster, OptionalNodeApi api) {
         return cluster.spec().nodes().stream()
                 .map(node -> {
                     int port = api.port(node, System.getenv());
@@ -146,7 +146,7 @@ public final class ClusterUpCommand extends CliCommand {
     }
 
     private void restore(Path file) throws IOException {
-        BackupCommand.verified(session, file);
+        BackupCliCommand.verified(session, file);
 
         // Each restore gets a new cluster id, so responses from one restored cluster cannot be mistaken for another's.
         String clusterId = LocalClusterSpec.DEFAULT_CLUSTER_ID
@@ -165,12 +165,12 @@ public final class ClusterUpCommand extends CliCommand {
                     session.clock(),
                     progress::step);
         }
-        BackupCommand.requireSuccess(result);
+        BackupCliCommand.requireSuccess(result);
         session.noticeUnlessJson("Restored " + plan.nodeCount() + " nodes from " + file + ", cluster " + clusterId);
     }
 
     private void recover(Path file) throws IOException {
-        BackupCommand.verified(session, file);
+        BackupCliCommand.verified(session, file);
         LocalCluster cluster = LocalCluster.findOrCreate(session.stateFolder(), plan(), session.clock());
         Map<String, OfflineNodeCommand.Result> results;
         try (ProgressLine progress = session.progress()) {
@@ -181,7 +181,7 @@ public final class ClusterUpCommand extends CliCommand {
                     progress::step);
         }
         results.forEach((node, result) -> {
-            BackupCommand.requireSuccess(result);
+            BackupCliCommand.requireSuccess(result);
             session.noticeUnlessJson(node + ": " + result.message());
         });
     }
@@ -197,16 +197,16 @@ public final class ClusterUpCommand extends CliCommand {
                 Objects.requireNonNullElse(allApis, current.allApis()));
     }
 
-    private void print(LocalCluster cluster, ClusterReport report) {
+    private void print(LocalCluster cluster, ClusterStatusReport report) {
         Terminal terminal = session.terminal();
         ColorMode style = terminal.style();
         String leader = report.leader().orElse("unknown");
-        terminal.print(ClusterText.table(report));
+        terminal.print(ClusterStatusFormatter.table(report));
         terminal.print("");
-        terminal.print(style.paint(TextTone.GOOD, "The cluster is up") + ": the leader is " + leader + ". Files are in "
-                + cluster.root() + ".");
+        terminal.print(style.paint(TerminalColorRole.GOOD, "The cluster is up") + ": the leader is " + leader
+                + ". Files are in " + cluster.root() + ".");
         if (cluster.spec().allApis()) {
-            for (LocalApi api : LocalApi.values()) {
+            for (OptionalNodeApi api : OptionalNodeApi.values()) {
                 terminal.print(api.title() + ": " + String.join(", ", addresses(cluster, api)));
             }
         }

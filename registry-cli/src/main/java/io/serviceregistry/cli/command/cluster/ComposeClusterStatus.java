@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.compose.ComposeException;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
@@ -22,7 +22,7 @@ record ComposeClusterStatus(boolean healthy, ObjectNode json) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** Returns the cluster status as seen by the node, or empty if no command can be run in its container. */
-    static Optional<ComposeClusterStatus> of(CliSession session, ComposeProject project, ComposeNode node) {
+    static Optional<ComposeClusterStatus> of(CliInvocationContext session, ComposeProject project, ComposeNode node) {
         return project.status(node, session.credentialsResolver().forContainer())
                 .map(status -> new ComposeClusterStatus(status.healthy(), parse(status.json())));
     }

@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.option.ComposeProjectOptions;
 import io.serviceregistry.cli.compose.ComposeNode;
 import io.serviceregistry.cli.compose.ComposeProject;
@@ -19,11 +19,11 @@ final class ComposeRollingRestart {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(120);
     private static final Duration INTERVAL = Duration.ofMillis(300);
 
-    private final CliSession session;
+    private final CliInvocationContext session;
     private final ComposeProject project;
     private final boolean recreates;
 
-    ComposeRollingRestart(CliSession session, ComposeProject project, boolean recreates) {
+    ComposeRollingRestart(CliInvocationContext session, ComposeProject project, boolean recreates) {
         this.session = session;
         this.project = project;
         this.recreates = recreates;

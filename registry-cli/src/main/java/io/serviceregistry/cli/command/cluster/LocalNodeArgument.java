@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.outcome.CliException;
@@ -20,7 +20,7 @@ final class LocalNodeArgument {
             description = "Node id (n1 to n5), or 'leader' for the current leader.")
     private String node = "";
 
-    LocalNode of(CliSession session, LocalCluster cluster) {
+    LocalNode of(CliInvocationContext session, LocalCluster cluster) {
         String id = node.equals(LEADER) ? leader(session, cluster) : node;
         return cluster.spec()
                 .findNode(id)
@@ -38,7 +38,7 @@ final class LocalNodeArgument {
         }
     }
 
-    private static String leader(CliSession session, LocalCluster cluster) {
+    private static String leader(CliInvocationContext session, LocalCluster cluster) {
         try (ClusterInspector inspection = ClusterInspector.of(session, cluster)) {
             return inspection
                     .poll()

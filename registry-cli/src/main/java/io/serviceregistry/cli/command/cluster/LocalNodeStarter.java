@@ -1,8 +1,8 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.cluster.ClusterReport;
-import io.serviceregistry.cli.cluster.MemberReport;
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
+import io.serviceregistry.cli.cluster.MemberStatusReport;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.option.NoRestartOption;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalNode;
@@ -28,17 +28,17 @@ final class LocalNodeStarter {
     private static final int LOG_TAIL_LINES = 3;
     private static final int GRANTS_FEATURE_LEVEL = 4;
 
-    private final CliSession session;
+    private final CliInvocationContext session;
     private final LocalCluster cluster;
     private final Set<String> printed = new HashSet<>();
 
-    LocalNodeStarter(CliSession session, LocalCluster cluster) {
+    LocalNodeStarter(CliInvocationContext session, LocalCluster cluster) {
         this.session = session;
         this.cluster = cluster;
     }
 
     /** Starts the given nodes unless they are running, and returns the cluster report once all of them are healthy. */
-    ClusterReport run(List<LocalNode> nodes, NoRestartOption restart) {
+    ClusterStatusReport run(List<LocalNode> nodes, NoRestartOption restart) {
         List<LocalNodeProcess> started = cluster.start(
                 nodes, NodeCommandLine.ofThisProcess(), session.nodeDistribution(), restart.supervision());
         if (!started.isEmpty()) {
@@ -53,19 +53,19 @@ final class LocalNodeStarter {
     }
 
     /** Waits until the whole cluster is ready, without starting any node. */
-    ClusterReport awaitServing() {
+    ClusterStatusReport awaitServing() {
         Set<String> all = cluster.spec().nodes().stream().map(LocalNode::id).collect(Collectors.toSet());
         printed.addAll(all);
         return await(all, List.of());
     }
 
-    private ClusterReport await(Set<String> awaited, List<LocalNodeProcess> started) {
+    private ClusterStatusReport await(Set<String> awaited, List<LocalNodeProcess> started) {
         try (ClusterInspector inspection = ClusterInspector.of(session, cluster)) {
             Duration timeout = session.options().timeoutOr(DEFAULT_TIMEOUT);
             PollingDeadline overall =
                     PollingDeadline.of(session.clock(), Collections.max(List.of(DEFAULT_TIMEOUT, timeout)), INTERVAL);
             PollingDeadline running = PollingDeadline.of(session.clock(), timeout, INTERVAL);
-            ClusterReport report;
+            ClusterStatusReport report;
             do {
                 report = inspection.poll();
                 printProgress(report, awaited);
@@ -86,37 +86,37 @@ final class LocalNodeStarter {
         }
     }
 
-    private static boolean isStarting(ClusterReport report, List<LocalNodeProcess> started) {
+    private static boolean isStarting(ClusterStatusReport report, List<LocalNodeProcess> started) {
         return report.members().stream()
                 .filter(member ->
                         started.stream().anyMatch(process -> process.node().id().equals(member.id())))
-                .map(MemberReport::status)
+                .map(MemberStatusReport::status)
                 .anyMatch(status -> status == null || status.header().role() == NodeRole.NOT_SERVING);
     }
 
     /** Returns whether the awaited nodes are healthy and there is a leader. If all nodes are awaited, the whole cluster must be ready. */
-    private boolean areServing(ClusterReport report, Set<String> awaited) {
+    private boolean areServing(ClusterStatusReport report, Set<String> awaited) {
         if (awaited.size() == report.members().size()) {
             return report.isServing() && (!cluster.spec().secure() || supportsGrants(report));
         }
         return report.leader().isPresent()
                 && report.members().stream()
                         .filter(member -> awaited.contains(member.id()))
-                        .allMatch(MemberReport::healthy);
+                        .allMatch(MemberStatusReport::healthy);
     }
 
     /**
      * Returns whether all members are at the feature level for grants. A new cluster reaches that level shortly after it is ready, and the
      * next command may create a token.
      */
-    private static boolean supportsGrants(ClusterReport report) {
+    private static boolean supportsGrants(ClusterStatusReport report) {
         return report.members().stream()
-                .map(MemberReport::status)
+                .map(MemberStatusReport::status)
                 .allMatch(status -> status != null && status.featureLevel() >= GRANTS_FEATURE_LEVEL);
     }
 
-    private void printProgress(ClusterReport report, Set<String> awaited) {
-        for (MemberReport member : report.members()) {
+    private void printProgress(ClusterStatusReport report, Set<String> awaited) {
+        for (MemberStatusReport member : report.members()) {
             if (awaited.contains(member.id()) && member.healthy() && printed.add(member.id())) {
                 session.terminal().notice("  " + member.id() + " is up: " + member.role());
             }

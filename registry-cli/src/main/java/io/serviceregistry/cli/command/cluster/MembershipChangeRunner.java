@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.AsyncRegistryClient;
@@ -34,7 +34,7 @@ final class MembershipChangeRunner {
     /** Timeout for listing the members. A node waits one second for unresponsive members before it returns the list. */
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(3);
 
-    private final CliSession session;
+    private final CliInvocationContext session;
     private final PollingDeadline overall;
     private PollingDeadline withoutLeader;
     private String printed = "";
@@ -46,7 +46,7 @@ final class MembershipChangeRunner {
         REPLACED
     }
 
-    MembershipChangeRunner(CliSession session) {
+    MembershipChangeRunner(CliInvocationContext session) {
         this.session = session;
         this.overall = PollingDeadline.of(session.clock(), session.options().timeoutOr(DEFAULT_TIMEOUT), INTERVAL);
         this.withoutLeader = newCallDeadline();

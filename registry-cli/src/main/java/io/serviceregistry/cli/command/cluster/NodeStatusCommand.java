@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CliCredentials;
 import io.serviceregistry.cli.outcome.CliExitCode;
-import io.serviceregistry.cli.output.json.NodeJson;
+import io.serviceregistry.cli.output.json.NodeStatusJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.cli.output.text.NodeText;
+import io.serviceregistry.cli.output.text.NodeStatusFormatter;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
@@ -66,7 +66,7 @@ public final class NodeStatusCommand extends CliCommand {
             });
         }
         session.print(json(addresses, statuses, errors), () -> {
-            session.terminal().print(NodeText.table(addresses, statuses, denied));
+            session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
         });
 
@@ -83,8 +83,8 @@ public final class NodeStatusCommand extends CliCommand {
             NodeStatus response = statuses.get(address);
             list.add(
                     response == null
-                            ? NodeJson.unreachable(address, errors.getOrDefault(address, ""))
-                            : NodeJson.of(address, response));
+                            ? NodeStatusJson.unreachable(address, errors.getOrDefault(address, ""))
+                            : NodeStatusJson.of(address, response));
         }
         return json;
     }

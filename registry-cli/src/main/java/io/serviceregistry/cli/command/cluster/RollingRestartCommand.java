@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.cluster;
 
-import io.serviceregistry.cli.cluster.ClusterReport;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.ComposeRestartOptions;
 import io.serviceregistry.cli.command.option.NoRestartOption;
@@ -9,7 +9,7 @@ import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalCluster.StopReport;
 import io.serviceregistry.cli.local.LocalNode;
 import io.serviceregistry.cli.output.Terminal;
-import io.serviceregistry.cli.output.json.NodeJson;
+import io.serviceregistry.cli.output.json.NodeStatusJson;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,9 +56,9 @@ public final class RollingRestartCommand extends CliCommand {
             new LocalNodeStarter(session, cluster).run(List.of(node), restart);
             new LocalNodeStarter(session, cluster).awaitServing();
         }
-        ClusterReport last = new LocalNodeStarter(session, cluster).awaitServing();
+        ClusterStatusReport last = new LocalNodeStarter(session, cluster).awaitServing();
         session.print(
-                NodeJson.of(last),
+                NodeStatusJson.of(last),
                 "All " + order.size() + " nodes were restarted; the leader is "
                         + last.leader().orElse("unknown") + ".");
     }

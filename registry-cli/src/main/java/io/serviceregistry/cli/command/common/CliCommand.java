@@ -7,12 +7,12 @@ import java.util.concurrent.Callable;
 /** Base class of the commands that do work. Gives them the session, and closes the session's client when they finish. */
 public abstract class CliCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set when the command is added to the command line
-    protected CliSession session;
+    protected CliInvocationContext session;
 
     private int exitCode;
 
     /** Sets the session. Must be called before the command runs. */
-    public final void attachTo(CliSession session) {
+    public final void attachTo(CliInvocationContext session) {
         this.session = session;
     }
 

@@ -26,16 +26,16 @@ public final class CredentialsResolver {
     private static final String JVM_ROOTS = "system";
 
     private final ProcessContext context;
-    private final CliSession session;
+    private final CliInvocationContext session;
     // cached, because a command may create several clients
     private final Map<Path, String> pipedTokens = new ConcurrentHashMap<>();
 
-    CredentialsResolver(ProcessContext context, CliSession session) {
+    CredentialsResolver(ProcessContext context, CliInvocationContext session) {
         this.context = context;
         this.session = session;
     }
 
-    /** Returns the credentials for the nodes that {@link TargetAddresses} selects. */
+    /** Returns the credentials for the nodes that {@link NodeAddressResolver} selects. */
     public CliCredentials forDefaultNodes() {
         return session.explicitAddresses()
                 .map(this::of)

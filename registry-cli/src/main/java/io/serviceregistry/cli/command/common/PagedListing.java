@@ -2,7 +2,7 @@ package io.serviceregistry.cli.command.common;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.output.TextTable;
-import io.serviceregistry.cli.output.text.ServiceText;
+import io.serviceregistry.cli.output.text.ServiceFormatter;
 import io.serviceregistry.client.AnswerHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,8 @@ public record PagedListing<T>(List<T> items, AnswerHeader header) {
     }
 
     /** Prints the JSON in JSON mode. Otherwise prints the table, or {@code ifEmpty} if there are no items, and then the footer. */
-    public void print(CliSession session, ObjectNode json, Function<List<T>, TextTable> table, String ifEmpty) {
+    public void print(
+            CliInvocationContext session, ObjectNode json, Function<List<T>, TextTable> table, String ifEmpty) {
         session.print(json, () -> {
             if (items.isEmpty()) {
                 session.terminal().print(ifEmpty);
@@ -46,6 +47,6 @@ public record PagedListing<T>(List<T> items, AnswerHeader header) {
 
     /** Returns the line that names the revision and the node of the result. */
     public String footer() {
-        return "revision " + header.revision() + ", from " + ServiceText.source(header);
+        return "revision " + header.revision() + ", from " + ServiceFormatter.source(header);
     }
 }

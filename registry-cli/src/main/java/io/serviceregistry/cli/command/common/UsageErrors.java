@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.common;
 
-import io.serviceregistry.cli.outcome.ErrorReport;
+import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.text.SecretRedactor;
 import java.util.List;
 import picocli.CommandLine;
@@ -11,9 +11,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class UsageErrors {
     private UsageErrors() {}
 
-    public static ErrorReport report(ParameterException thrown) {
+    public static CliErrorReport report(ParameterException thrown) {
         CommandLine command = thrown.getCommandLine();
-        return ErrorReport.usage(
+        return CliErrorReport.usage(
                 message(thrown, command) + " (see '" + command.getCommandSpec().qualifiedName() + " --help')");
     }
 

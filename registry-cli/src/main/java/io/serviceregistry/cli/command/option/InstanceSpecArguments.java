@@ -31,7 +31,7 @@ public final class InstanceSpecArguments {
     @Option(
             names = "--endpoint",
             paramLabel = "[NAME=]URI",
-            converter = EndpointConverter.class,
+            converter = EndpointOptionParser.class,
             description = "Address of the instance, such as http://10.0.0.7:8080. Repeatable; the first is the"
                     + " primary endpoint.")
     private List<Endpoint> endpoints = new ArrayList<>();
@@ -77,7 +77,7 @@ public final class InstanceSpecArguments {
     @Option(
             names = "--check",
             paramLabel = "NAME=RESULT[:OUTPUT]",
-            converter = CheckConverter.class,
+            converter = CheckResultOptionParser.class,
             description = "Self-reported health check, with its result (passing, warning or critical) and optional"
                     + " output. Repeatable.")
     private List<Check> checks = new ArrayList<>();

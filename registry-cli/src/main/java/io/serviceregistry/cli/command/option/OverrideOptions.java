@@ -1,6 +1,6 @@
 package io.serviceregistry.cli.command.option;
 
-import io.serviceregistry.cli.command.common.CliSession;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.OverrideRequest;
 import io.serviceregistry.client.OverrideScope;
@@ -25,7 +25,7 @@ public final class OverrideOptions {
             description = "Time until the override expires. Default: never.")
     private @Nullable Duration expires;
 
-    public OverrideRequest request(OverrideScope scope, EffectiveStatus status, CliSession session) {
+    public OverrideRequest request(OverrideScope scope, EffectiveStatus status, CliInvocationContext session) {
         return new OverrideRequest(scope, status, reason, owner != null ? owner : session.userName(), expires);
     }
 }

@@ -26,7 +26,7 @@ public final class ProbeOptions {
     @Option(
             names = "--probe",
             paramLabel = "[NAME=]KIND[@ENDPOINT][:PATH]",
-            converter = ProbeConverter.class,
+            converter = ProbeOptionParser.class,
             description = "Health check that the cluster runs against the first endpoint or a named one: tcp,"
                     + " http:/health or grpc[:SERVICE]. The instance is DOWN until the check passes." + " Repeatable.")
     private List<Check> probed = new ArrayList<>();

@@ -25,7 +25,7 @@ public final class InstanceJson {
         json.put("reported_status", spec.status().name());
         json.put("healthy", instance.healthy());
         json.put("held", instance.held());
-        json.set("override", OverrideJson.of(instance.override()));
+        json.set("override", StatusOverrideJson.of(instance.override()));
         json.set("endpoints", endpoints(spec));
         json.put("zone", spec.zone());
         json.put("weight", spec.weight());

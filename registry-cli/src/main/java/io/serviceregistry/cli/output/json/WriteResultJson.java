@@ -31,7 +31,7 @@ public final class WriteResultJson {
 
     /** Returns an object that identifies the modified instance, service or zone. The caller adds the result fields. */
     public static ObjectNode of(OverrideScope scope) {
-        ObjectNode json = OverrideJson.scope(scope);
+        ObjectNode json = StatusOverrideJson.scope(scope);
         json.remove("kind"); // implied by the remaining keys
         return json;
     }

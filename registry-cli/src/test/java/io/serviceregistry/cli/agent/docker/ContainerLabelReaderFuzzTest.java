@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.serviceregistry.cli.agent.definition.CheckDefinition;
-import io.serviceregistry.cli.agent.definition.DefinitionSet;
+import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.testkit.ParserFuzzer.NeverThrown;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ class ContainerLabelReaderFuzzTest {
     void labels(String good) {
         assertThat(read(good).instances()).hasSize(1);
         ParserFuzzer.text(getClass(), good, NeverThrown.class, text -> {
-            DefinitionSet read = read(text);
+            InstanceDefinitionSet read = read(text);
 
             assertThat(read.instances().size() + read.errors().size()).isOne();
             read.instances()
@@ -55,7 +55,7 @@ class ContainerLabelReaderFuzzTest {
                 text -> ContainerLabelReader.read(json.readTree(text), id -> 1));
     }
 
-    private static DefinitionSet read(String lines) {
+    private static InstanceDefinitionSet read(String lines) {
         Map<String, String> labels = new HashMap<>(Map.of(ContainerLabelReader.SERVICE, "web"));
         lines.lines()
                 .map(line -> line.split("=", 2))

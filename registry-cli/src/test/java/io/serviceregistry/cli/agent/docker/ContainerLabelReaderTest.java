@@ -9,8 +9,8 @@ import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.checks.ProbeTarget;
 import io.serviceregistry.cli.agent.definition.CheckDefinition;
 import io.serviceregistry.cli.agent.definition.CheckKind;
-import io.serviceregistry.cli.agent.definition.DefinitionSet;
 import io.serviceregistry.cli.agent.definition.InstanceDefinition;
+import io.serviceregistry.cli.agent.definition.InstanceDefinitionSet;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceSpec;
 import java.util.Map;
@@ -49,7 +49,7 @@ class ContainerLabelReaderTest {
         "checks, any"
     })
     void rejectsLabelsThatRunCommandsOrTargetOtherHosts(String label, String value) {
-        DefinitionSet read = read("registry." + label, value);
+        InstanceDefinitionSet read = read("registry." + label, value);
 
         assertThat(read.instances()).isEmpty();
         assertThat(read.errors())
@@ -118,13 +118,13 @@ class ContainerLabelReaderTest {
     }
 
     private static InstanceDefinition only(JsonNode list) {
-        DefinitionSet read = ContainerLabelReader.read(list, id -> 1);
+        InstanceDefinitionSet read = ContainerLabelReader.read(list, id -> 1);
         assertThat(read.errors()).isEmpty();
         assertThat(read.instances()).hasSize(1);
         return read.instances().values().iterator().next();
     }
 
-    private static DefinitionSet read(String label, String value) {
+    private static InstanceDefinitionSet read(String label, String value) {
         return ContainerLabelReader.read(
                 FakeDockerEngine.listOf(80, Map.of("registry.service", "web", label, value)), id -> 1);
     }

@@ -50,7 +50,7 @@ class CredentialsResolverTest {
     private CliCredentials resolve(Map<String, String> variables) {
         Map<String, String> environment = new HashMap<>(variables);
         environment.put("REGISTRY_HOME_DIR", folder.toString());
-        return new CliSession(
+        return new CliInvocationContext(
                         new GlobalOptions(),
                         new ProcessContext(
                                 environment,

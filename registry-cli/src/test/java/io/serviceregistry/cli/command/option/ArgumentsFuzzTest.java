@@ -19,7 +19,10 @@ class ArgumentsFuzzTest {
     @Test
     void checks() {
         ParserFuzzer.text(
-                getClass(), "db=warning:slow: 3=s", TypeConversionException.class, new CheckConverter()::convert);
+                getClass(),
+                "db=warning:slow: 3=s",
+                TypeConversionException.class,
+                new CheckResultOptionParser()::convert);
     }
 
     @Test
@@ -28,11 +31,11 @@ class ArgumentsFuzzTest {
                 getClass(),
                 "ready=http@admin:/health?a=b",
                 TypeConversionException.class,
-                new ProbeConverter()::convert);
+                new ProbeOptionParser()::convert);
     }
 
     @Test
     void endpoints() {
-        ParserFuzzer.text(getClass(), "admin=http://a:1/?b=c", NeverThrown.class, new EndpointConverter()::convert);
+        ParserFuzzer.text(getClass(), "admin=http://a:1/?b=c", NeverThrown.class, new EndpointOptionParser()::convert);
     }
 }

@@ -23,14 +23,14 @@ class ConvertersTest {
 
     @Test
     void anEndpointMayHaveAName() {
-        EndpointConverter converter = new EndpointConverter();
+        EndpointOptionParser converter = new EndpointOptionParser();
         assertThat(converter.convert("http://h:80/?a=b")).isEqualTo(new Endpoint("", "http://h:80/?a=b"));
         assertThat(converter.convert("admin=http://h:81/?a=b")).isEqualTo(new Endpoint("admin", "http://h:81/?a=b"));
     }
 
     @Test
     void aCheckMayHaveAnOutput() {
-        CheckConverter converter = new CheckConverter();
+        CheckResultOptionParser converter = new CheckResultOptionParser();
         assertThat(converter.convert("disk=passing")).isEqualTo(new Check("disk", CheckStatus.PASSING));
         assertThat(converter.convert("disk=warning:91% full: soon"))
                 .isEqualTo(new Check("disk", CheckStatus.WARNING, "91% full: soon"));

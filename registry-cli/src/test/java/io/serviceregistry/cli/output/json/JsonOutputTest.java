@@ -2,11 +2,11 @@ package io.serviceregistry.cli.output.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.cli.cluster.ClusterReport;
-import io.serviceregistry.cli.cluster.ClusterReport.DigestComparison;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
+import io.serviceregistry.cli.cluster.ClusterStatusReport.DigestComparison;
 import io.serviceregistry.cli.cluster.DigestAtIndex;
 import io.serviceregistry.cli.cluster.MemberDescriptor;
-import io.serviceregistry.cli.cluster.MemberReport;
+import io.serviceregistry.cli.cluster.MemberStatusReport;
 import io.serviceregistry.cli.local.LocalNodeProcess;
 import io.serviceregistry.cli.local.SupervisorState;
 import io.serviceregistry.cli.testkit.ResponseFixtures;
@@ -62,10 +62,10 @@ class JsonOutputTest {
                 OverrideScope.service("default", "payments"), EffectiveStatus.DRAINING, "move", "ana", 0);
         StatusOverride zone =
                 new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 9);
-        assertThat(OverrideJson.of(service)).hasToString("""
+        assertThat(StatusOverrideJson.of(service)).hasToString("""
                 {"scope":{"kind":"SERVICE","namespace":"default","service":"payments"},\
                 "status":"DRAINING","reason":"move","owner":"ana","expires_at_millis":null}""");
-        assertThat(OverrideJson.of(zone)).hasToString("""
+        assertThat(StatusOverrideJson.of(zone)).hasToString("""
                 {"scope":{"kind":"ZONE","namespace":"default","zone":"a"},\
                 "status":"DOWN","reason":"power","owner":"bob","expires_at_millis":9}""");
         assertThat(WriteResultJson.of(zone.scope())).hasToString("""
@@ -109,11 +109,11 @@ class JsonOutputTest {
     @Test
     void watch() {
         Instance instance = ResponseFixtures.fullInstance();
-        assertThat(WatchJson.synced(WatchedInstances.copyOf(9, Map.of(instance.key(), instance))))
+        assertThat(WatchEventJson.synced(WatchedInstances.copyOf(9, Map.of(instance.key(), instance))))
                 .hasToString("{\"synced\":{\"revision\":9,\"instances\":[" + FULL_INSTANCE + "]}}");
         InstanceEvent left = new InstanceEvent(
                 InstanceEvent.Kind.LEFT, 10, instance.key(), null, EffectiveStatus.UP, ChangeReason.EXPIRED);
-        assertThat(WatchJson.changes(new InstanceChanges(9, 10, false, List.of(left))))
+        assertThat(WatchEventJson.changes(new InstanceChanges(9, 10, false, List.of(left))))
                 .singleElement()
                 .hasToString("""
                         {"event":{"kind":"LEFT","revision":10,"namespace":"default","service":"payments",\
@@ -155,9 +155,9 @@ class JsonOutputTest {
 
     @Test
     void clusterStatus() {
-        ClusterReport report = new ClusterReport(
+        ClusterStatusReport report = new ClusterStatusReport(
                 List.of(
-                        new MemberReport(
+                        new MemberStatusReport(
                                 new MemberDescriptor(
                                         "n1",
                                         "127.0.0.1:7401",
@@ -167,7 +167,7 @@ class JsonOutputTest {
                                         new SupervisorState(2, "137", false)),
                                 ResponseFixtures.status("n1", NodeRole.LEADER, "n1", 41, "8f0c1d2e3a4b5c6d"),
                                 new DigestAtIndex(41, 9, "8f0c1d2e3a4b5c6d")),
-                        new MemberReport(
+                        new MemberStatusReport(
                                 new MemberDescriptor(
                                         "n2",
                                         "127.0.0.1:7402",
@@ -178,7 +178,7 @@ class JsonOutputTest {
                                 null,
                                 null)),
                 DigestComparison.NOT_COMPARED);
-        assertThat(NodeJson.of(report)).hasToString("""
+        assertThat(NodeStatusJson.of(report)).hasToString("""
                         {"leader":"n1","members":[\
                         {"id":"n1","role":"leader","grpc":"127.0.0.1:7401","http":"127.0.0.1:7501","peer":"127.0.0.1:7701",\
                         "healthy":true,"revision":9,"digest":"8f0c1d2e3a4b5c6d","restarts":2,"agreed_index":40,"differs":false,\
@@ -191,7 +191,8 @@ class JsonOutputTest {
 
     @Test
     void nodeStatus() {
-        assertThat(NodeJson.of("127.0.0.1:7402", ResponseFixtures.status("n2", NodeRole.FOLLOWER, "n1", 41, "8f0c")))
+        assertThat(NodeStatusJson.of(
+                        "127.0.0.1:7402", ResponseFixtures.status("n2", NodeRole.FOLLOWER, "n1", 41, "8f0c")))
                 .hasToString("""
                         {"address":"127.0.0.1:7402","id":"n2","cluster":"local","role":"follower","leader":"n1",\
                         "ready":true,"not_ready_reason":null,"version":"0.1.0","feature_level":1,"supported_feature_level":2,"uptime_millis":75000,"term":3,\
@@ -199,7 +200,8 @@ class JsonOutputTest {
                         "registry_time_millis":120000,"services":1,"instances":2,"leases":2,"held_services":[],\
                         "compared_index":40,"agreed_index":40,"not_compared":[],"divergence":null,\
                         "tls":{"mode":"off","certificate_expires_at":null,"plaintext_beyond_loopback":false},"access":"open"}""");
-        assertThat(NodeJson.unreachable("127.0.0.1:7403", "connection refused")).hasToString("""
+        assertThat(NodeStatusJson.unreachable("127.0.0.1:7403", "connection refused"))
+                .hasToString("""
                         {"address":"127.0.0.1:7403","ready":false,"error":"connection refused"}""");
     }
 }

@@ -2,11 +2,11 @@ package io.serviceregistry.cli.output.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.cli.cluster.ClusterReport;
-import io.serviceregistry.cli.cluster.ClusterReport.DigestComparison;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
+import io.serviceregistry.cli.cluster.ClusterStatusReport.DigestComparison;
 import io.serviceregistry.cli.cluster.DigestAtIndex;
 import io.serviceregistry.cli.cluster.MemberDescriptor;
-import io.serviceregistry.cli.cluster.MemberReport;
+import io.serviceregistry.cli.cluster.MemberStatusReport;
 import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.testkit.ResponseFixtures;
 import io.serviceregistry.client.EffectiveStatus;
@@ -28,7 +28,8 @@ class TextOutputTest {
 
     @Test
     void instancesInATable() {
-        assertThat(InstanceText.table(List.of(ResponseFixtures.fullInstance(), ResponseFixtures.lapsedInstance("p2")))
+        assertThat(InstanceFormatter.table(
+                                List.of(ResponseFixtures.fullInstance(), ResponseFixtures.lapsedInstance("p2")))
                         .lines(ColorMode.PLAIN))
                 .containsExactly(
                         "ID  STATUS  ENDPOINT                    ZONE  WEIGHT  TAGS    LEASE  REMAINING  LAPSES",
@@ -38,7 +39,7 @@ class TextOutputTest {
 
     @Test
     void instanceDetailsShowTheCauseOfTheStatus() {
-        assertThat(InstanceText.details(ResponseFixtures.overriddenInstance(), 0, ColorMode.PLAIN))
+        assertThat(InstanceFormatter.details(ResponseFixtures.overriddenInstance(), 0, ColorMode.PLAIN))
                 .contains(
                         "instance      default/payments/p1",
                         "status        DRAINING, by override",
@@ -49,7 +50,7 @@ class TextOutputTest {
                         "ttl           expires after 5m without a renewal, is removed 1m later",
                         "remaining     4.3s",
                         "modified      at revision 9: OVERRIDDEN");
-        assertThat(InstanceText.details(ResponseFixtures.lapsedInstance("p2"), 0, ColorMode.PLAIN))
+        assertThat(InstanceFormatter.details(ResponseFixtures.lapsedInstance("p2"), 0, ColorMode.PLAIN))
                 .contains("status        LAPSED, the lease was not renewed");
     }
 
@@ -57,10 +58,11 @@ class TextOutputTest {
     void overrideShowsItsScopeAndExpiry() {
         StatusOverride zone =
                 new StatusOverride(OverrideScope.zone("default", "a"), EffectiveStatus.DOWN, "power", "bob", 0);
-        assertThat(OverrideText.line(zone)).isEqualTo("DOWN by zone default/a: power (bob)");
+        assertThat(StatusOverrideFormatter.line(zone)).isEqualTo("DOWN by zone default/a: power (bob)");
         StatusOverride service = new StatusOverride(
                 OverrideScope.service("default", "payments"), EffectiveStatus.DRAINING, "", "", 180_000);
-        assertThat(OverrideText.table(List.of(service, zone), 120_000).lines(ColorMode.PLAIN))
+        assertThat(StatusOverrideFormatter.table(List.of(service, zone), 120_000)
+                        .lines(ColorMode.PLAIN))
                 .containsExactly(
                         "SCOPE                     STATUS    OWNER  ENDS   REASON",
                         "service default/payments  DRAINING  -      in 1m  -",
@@ -71,18 +73,19 @@ class TextOutputTest {
     void warnsIfAnOverrideMatchesNoInstance() {
         OverrideRequest request =
                 new OverrideRequest(OverrideScope.service("default", "paymets"), EffectiveStatus.DOWN, "", "", null);
-        assertThat(OverrideText.set(request, new OverrideAnswer(ResponseFixtures.header(), OptionalLong.of(0))))
+        assertThat(StatusOverrideFormatter.set(
+                        request, new OverrideAnswer(ResponseFixtures.header(), OptionalLong.of(0))))
                 .isEqualTo("Override of service default/paymets: DOWN, revision 9\n"
                         + "No instance matches yet: the override applies to instances that register later.");
         for (OptionalLong registered : List.of(OptionalLong.of(3), OptionalLong.empty())) {
-            assertThat(OverrideText.set(request, new OverrideAnswer(ResponseFixtures.header(), registered)))
+            assertThat(StatusOverrideFormatter.set(request, new OverrideAnswer(ResponseFixtures.header(), registered)))
                     .isEqualTo("Override of service default/paymets: DOWN, revision 9");
         }
     }
 
     @Test
     void namespacesInATable() {
-        assertThat(NamespaceText.table(List.of(new NamespaceSummary("default", 2, 1, 0, 5, 4)))
+        assertThat(NamespaceFormatter.table(List.of(new NamespaceSummary("default", 2, 1, 0, 5, 4)))
                         .lines(ColorMode.PLAIN))
                 .containsExactly(
                         "NAMESPACE  SERVICES  NOT HEALTHY  HELD  HEALTHY  TOTAL",
@@ -99,11 +102,12 @@ class TextOutputTest {
 
     private static String agreed(StateAgreement agreement) {
         NodeStatus status = ResponseFixtures.status("n1", NodeRole.FOLLOWER, "n2", 3_005, "8f0c", agreement);
-        MemberReport member = new MemberReport(
+        MemberStatusReport member = new MemberStatusReport(
                 new MemberDescriptor("n1", "127.0.0.1:7401", null, "127.0.0.1:7701", null, null),
                 status,
                 new DigestAtIndex(3_005, 9, "8f0c"));
-        List<String> lines = ClusterText.table(new ClusterReport(List.of(member), DigestComparison.NOT_COMPARED))
+        List<String> lines = ClusterStatusFormatter.table(
+                        new ClusterStatusReport(List.of(member), DigestComparison.NOT_COMPARED))
                 .lines(ColorMode.PLAIN);
         int column = lines.get(0).indexOf("AGREED AT");
         return lines.get(1).substring(column, lines.get(0).indexOf("LEVEL")).strip();
@@ -112,18 +116,19 @@ class TextOutputTest {
     @Test
     void emptyListShowsTheReason() {
         ServiceInstances none = ResponseFixtures.found(List.of(), EmptyReason.ALL_LAPSED, 3);
-        assertThat(ServiceText.emptyMessage(none))
+        assertThat(ServiceFormatter.emptyMessage(none))
                 .isEqualTo("No instances of payments: every instance's lease has expired.");
-        assertThat(ServiceText.footer(none)).isEqualTo("revision 9, 0 of 3 instances, from n2");
+        assertThat(ServiceFormatter.footer(none)).isEqualTo("revision 9, 0 of 3 instances, from n2");
     }
 
     @Test
     void pageShowsTheNumberOfOmittedInstances() {
         ServiceInstances page = ResponseFixtures.page(List.of(ResponseFixtures.fullInstance()), 7, 4, true, "next");
-        assertThat(ServiceText.footer(page))
+        assertThat(ServiceFormatter.footer(page))
                 .isEqualTo("revision 9, 1 of 7 instances (3 more match), from n2; SPILLED OVER: too few healthy"
                         + " instances in the zone, so all zones are listed");
         ServiceInstances last = ResponseFixtures.page(List.of(), 7, 1, false, "");
-        assertThat(ServiceText.emptyMessage(last)).isEqualTo("No more instances of payments after the previous page.");
+        assertThat(ServiceFormatter.emptyMessage(last))
+                .isEqualTo("No more instances of payments after the previous page.");
     }
 }

@@ -84,8 +84,8 @@ public final class OrderCommand implements Callable<Integer> {
         OrderStats stats = new OrderStats();
         RegistryStatusLine report = new RegistryStatusLine(payments, Clock.systemUTC());
         OrderPlacer orders = new OrderPlacer(channel, attempts > 1, stats);
-        OrderScheduler scheduler =
-                new OrderScheduler(rate, orders::place, () -> print(stats.summarizeAndReset() + " | " + report.line()));
+        OrderRateScheduler scheduler = new OrderRateScheduler(
+                rate, orders::place, () -> print(stats.summarizeAndReset() + " | " + report.line()));
 
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             scheduler.stop();
@@ -107,7 +107,7 @@ public final class OrderCommand implements Callable<Integer> {
         NameResolverRegistry.getDefaultRegistry().register(RegistryNameResolverProvider.of(client, options));
         return NettyChannelBuilder.forTarget("registry:///payment")
                 .usePlaintext()
-                .defaultServiceConfig(PaymentCalls.serviceConfig(attempts, Duration.ofSeconds(deadlineSeconds)))
+                .defaultServiceConfig(PaymentServiceConfig.serviceConfig(attempts, Duration.ofSeconds(deadlineSeconds)))
                 .build();
     }
 

@@ -81,7 +81,9 @@ final class OrderPlacer {
             public void onClose(Status status, Metadata trailers) {
                 if (charged != null) {
                     stats.charged(charged.getChargedBy());
-                } else if (headersReceived && retry && PaymentCalls.RETRYABLE_CODES.contains(status.getCode())) {
+                } else if (headersReceived
+                        && retry
+                        && PaymentServiceConfig.RETRYABLE_CODES.contains(status.getCode())) {
                     charge(request, false, recorded);
                     return;
                 } else {

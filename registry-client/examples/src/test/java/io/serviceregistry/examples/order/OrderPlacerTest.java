@@ -67,7 +67,7 @@ class OrderPlacerTest {
         ManagedChannel channel = NettyChannelBuilder.forAddress(
                         server.getListenSockets().get(0))
                 .usePlaintext()
-                .defaultServiceConfig(PaymentCalls.serviceConfig(PaymentCalls.MAX_ATTEMPTS, TIMEOUT))
+                .defaultServiceConfig(PaymentServiceConfig.serviceConfig(PaymentServiceConfig.MAX_ATTEMPTS, TIMEOUT))
                 .build();
         try {
             OrderStats stats = new OrderStats();

@@ -12,10 +12,10 @@ import io.serviceregistry.client.Outcome;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.CallKind;
+import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.call.NodeSelector;
-import io.serviceregistry.client.internal.call.TransportErrorText;
+import io.serviceregistry.client.internal.call.TransportErrorFormatter;
 import io.serviceregistry.client.internal.channel.NodeChannelPool;
 import io.serviceregistry.proto.v1.BackupResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
@@ -66,7 +66,7 @@ public final class BackupDownloader {
             } catch (StatusRuntimeException e) {
                 AttemptFailure attempt = new AttemptFailure(e.getStatus(), e.getTrailers(), true);
                 RegistryException failure =
-                        GrpcExceptionMapper.toException(attempt, CallKind.READ, "Backup at " + node);
+                        GrpcExceptionMapper.toException(attempt, CallRetrySafety.READ, "Backup at " + node);
                 if (GrpcExceptionMapper.isNotARegistryNode(attempt)) {
                     selector.markWrongAddress(node);
                 } else {
@@ -79,7 +79,7 @@ public final class BackupDownloader {
                 selector.markFailed(node, nowNanos.getAsLong());
                 if (tried.size() >= selector.ring().size()) {
                     throw new UnavailableException(
-                            "Backup at " + node + ": " + TransportErrorText.timeout(idleTimeout.toNanos()),
+                            "Backup at " + node + ": " + TransportErrorFormatter.timeout(idleTimeout.toNanos()),
                             new ErrorDetails(ErrorReason.DEADLINE_PASSED, Outcome.NOT_APPLIED, true, Map.of()),
                             null);
                 }

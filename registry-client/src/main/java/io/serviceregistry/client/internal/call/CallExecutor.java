@@ -60,7 +60,7 @@ public final class CallExecutor implements AutoCloseable {
     }
 
     /** Executes a call. The future fails with a {@link RegistryException}. */
-    <Q, R> CompletableFuture<R> call(CallSpec<Q, R> call, CallTimeLimits limits) {
+    <Q, R> CompletableFuture<R> call(UnaryCallSpec<Q, R> call, CallTimeLimits limits) {
         RpcCounters.MethodCounters counted = counts.of(call.name());
         long startedNanos = scheduler.nowNanos();
         RetryingCall<Q, R> attempts = new RetryingCall<>(this, call, limits, counted);

@@ -111,13 +111,13 @@ public final class GrpcExceptionMapper {
     private GrpcExceptionMapper() {}
 
     /** Converts a failed attempt to a public exception, whose message starts with {@code context}. */
-    public static RegistryException toException(AttemptFailure failure, CallKind kind, String context) {
+    public static RegistryException toException(AttemptFailure failure, CallRetrySafety kind, String context) {
         Optional<ErrorInfo> info = errorInfo(failure);
         ErrorReason reason = info.map(given -> reasonNamed(given.getReason())).orElseGet(() -> reasonOf(failure));
         Map<String, String> metadata = info.map(ErrorInfo::getMetadataMap).orElseGet(Map::of);
         Outcome outcome = outcomeOf(failure, kind, reason, info.isPresent(), metadata);
-        boolean retrySafe =
-                isTransient(reason, failure) && (outcome == Outcome.NOT_APPLIED || kind != CallKind.SINGLE_WRITE);
+        boolean retrySafe = isTransient(reason, failure)
+                && (outcome == Outcome.NOT_APPLIED || kind != CallRetrySafety.SINGLE_WRITE);
         ErrorDetails details = new ErrorDetails(reason, outcome, retrySafe, metadata);
         String text = info.isPresent() ? description(failure) : text(failure);
         return exception(details, context + ": " + text, failure);
@@ -264,7 +264,7 @@ public final class GrpcExceptionMapper {
                 ? "the server is not a registry node ("
                         + description(failure).lines().findFirst().orElse("")
                         + "); expected: the gRPC address of a node"
-                : TransportErrorText.of(failure.status());
+                : TransportErrorFormatter.of(failure.status());
     }
 
     /** Returns true if the attempt timed out without a response. */
@@ -286,11 +286,11 @@ public final class GrpcExceptionMapper {
 
     private static Outcome outcomeOf(
             AttemptFailure failure,
-            CallKind kind,
+            CallRetrySafety kind,
             ErrorReason reason,
             boolean hasErrorInfo,
             Map<String, String> metadata) {
-        if (kind == CallKind.READ || !failure.sent()) {
+        if (kind == CallRetrySafety.READ || !failure.sent()) {
             return Outcome.NOT_APPLIED;
         }
         if (hasErrorInfo) {

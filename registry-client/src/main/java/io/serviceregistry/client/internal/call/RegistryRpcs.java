@@ -105,7 +105,7 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     private final CallExecutor caller;
     private final RequestIdAllocator ids;
-    private final RequestTimestamper stamps;
+    private final RequestIdTimeSource stamps;
     private final Duration deadline;
     private final Duration attemptTimeout;
 
@@ -113,7 +113,7 @@ public final class RegistryRpcs implements RegistrationRpcs {
     public RegistryRpcs(CallExecutor caller, RequestIdAllocator ids, Duration deadline, Duration attemptTimeout) {
         this.caller = caller;
         this.ids = ids;
-        this.stamps = new RequestTimestamper(caller);
+        this.stamps = new RequestIdTimeSource(caller);
         this.deadline = deadline;
         this.attemptTimeout = attemptTimeout;
     }
@@ -175,7 +175,7 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     /** Returns the status of the node at {@code address}, or of any node if it is null. */
     public CompletableFuture<StatusResponse> status(@Nullable String address) {
-        CallSpec<StatusRequest, StatusResponse> call = RequestTimestamper.statusCall();
+        UnaryCallSpec<StatusRequest, StatusResponse> call = RequestIdTimeSource.statusCall();
         return caller.call(address == null ? call : call.pinnedTo(address), limits());
     }
 
@@ -186,24 +186,29 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     /** Adds a cluster member. Idempotent. A single attempt may use the whole deadline. */
     public CompletableFuture<AddMemberResponse> addMember(AddMemberRequest request) {
-        return changeCluster(getAddMemberMethod(), request, CallKind.REPEATABLE_WRITE, AddMemberResponse::getHeader);
+        return changeCluster(
+                getAddMemberMethod(), request, CallRetrySafety.REPEATABLE_WRITE, AddMemberResponse::getHeader);
     }
 
     /** Removes a cluster member. Not retried once it may have succeeded. A single attempt may use the whole deadline. */
     public CompletableFuture<RemoveMemberResponse> removeMember(RemoveMemberRequest request) {
-        return changeCluster(getRemoveMemberMethod(), request, CallKind.SINGLE_WRITE, RemoveMemberResponse::getHeader);
+        return changeCluster(
+                getRemoveMemberMethod(), request, CallRetrySafety.SINGLE_WRITE, RemoveMemberResponse::getHeader);
     }
 
     /** Replaces a member's disk. Not retried once it may have succeeded, as the retry would be rejected. */
     public CompletableFuture<ReplaceMemberResponse> replaceMember(ReplaceMemberRequest request) {
         return changeCluster(
-                getReplaceMemberMethod(), request, CallKind.SINGLE_WRITE, ReplaceMemberResponse::getHeader);
+                getReplaceMemberMethod(), request, CallRetrySafety.SINGLE_WRITE, ReplaceMemberResponse::getHeader);
     }
 
     /** Transfers leadership. Has no request id, so it is not retried once it may have succeeded. */
     public CompletableFuture<TransferLeadershipResponse> transferLeadership(TransferLeadershipRequest request) {
         return changeCluster(
-                getTransferLeadershipMethod(), request, CallKind.SINGLE_WRITE, TransferLeadershipResponse::getHeader);
+                getTransferLeadershipMethod(),
+                request,
+                CallRetrySafety.SINGLE_WRITE,
+                TransferLeadershipResponse::getHeader);
     }
 
     /** Sets a status override, using a new request id. */
@@ -257,10 +262,10 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     /** Lists the callers that lacked a permission at the node at "host:port". Each node tracks only its own callers. */
     public CompletableFuture<ListMissingRightsResponse> listMissingRights(String address) {
-        var call = new CallSpec<>(
+        var call = new UnaryCallSpec<>(
                 getListMissingRightsMethod(),
                 ListMissingRightsRequest.getDefaultInstance(),
-                CallKind.READ,
+                CallRetrySafety.READ,
                 ListMissingRightsResponse::getHeader);
         return caller.call(call.upToDateIf(response -> false).pinnedTo(address), limits());
     }
@@ -290,14 +295,14 @@ public final class RegistryRpcs implements RegistrationRpcs {
             MethodDescriptor<Q, R> method, Q request, ReadOptions read, Function<R, ResponseHeader> header) {
         boolean linearizable = read.getConsistency() == Consistency.CONSISTENCY_LINEARIZABLE
                 || read.getConsistency() == Consistency.CONSISTENCY_UNSPECIFIED;
-        CallSpec<Q, R> call = new CallSpec<>(method, request, CallKind.READ, header);
+        UnaryCallSpec<Q, R> call = new UnaryCallSpec<>(method, request, CallRetrySafety.READ, header);
         return caller.call(call.upToDateIf(response -> linearizable), limits());
     }
 
     /** Sends a write that is safe to repeat, because it is idempotent or has a request id. */
     private <Q, R> CompletableFuture<R> write(
             MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header, CallTimeLimits limits) {
-        return caller.call(new CallSpec<>(method, request, CallKind.REPEATABLE_WRITE, header), limits);
+        return caller.call(new UnaryCallSpec<>(method, request, CallRetrySafety.REPEATABLE_WRITE, header), limits);
     }
 
     /** Sends a write with a new request id, and releases the id when the call completes. */
@@ -312,10 +317,10 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     /** Sends a call whose attempts may each use the whole deadline, because an election takes longer than a write. */
     private <Q, R> CompletableFuture<R> changeCluster(
-            MethodDescriptor<Q, R> method, Q request, CallKind kind, Function<R, ResponseHeader> header) {
+            MethodDescriptor<Q, R> method, Q request, CallRetrySafety kind, Function<R, ResponseHeader> header) {
         long now = caller.nowNanos();
         CallTimeLimits limits = new CallTimeLimits(now, now + deadline.toNanos(), deadline.toNanos());
-        return caller.call(new CallSpec<>(method, request, kind, header), limits);
+        return caller.call(new UnaryCallSpec<>(method, request, kind, header), limits);
     }
 
     private CallTimeLimits limits() {

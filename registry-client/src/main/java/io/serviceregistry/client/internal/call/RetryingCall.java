@@ -27,7 +27,7 @@ final class RetryingCall<Q, R> {
     private static final int MAX_ATTEMPTS_AT_ONE_NODE = 3;
 
     private final CallExecutor caller;
-    private final CallSpec<Q, R> call;
+    private final UnaryCallSpec<Q, R> call;
     private final CallTimeLimits limits;
     private final RpcCounters.MethodCounters counts;
     private final CompletableFuture<R> result = new CompletableFuture<>();
@@ -39,7 +39,8 @@ final class RetryingCall<Q, R> {
     private @Nullable RegistryException nodeError; // last node-specific error, such as NO_LEADER
     private @Nullable RegistryException tlsError; // last TLS handshake failure
 
-    RetryingCall(CallExecutor caller, CallSpec<Q, R> call, CallTimeLimits limits, RpcCounters.MethodCounters counts) {
+    RetryingCall(
+            CallExecutor caller, UnaryCallSpec<Q, R> call, CallTimeLimits limits, RpcCounters.MethodCounters counts) {
         this.caller = caller;
         this.call = call;
         this.limits = limits;
@@ -91,7 +92,7 @@ final class RetryingCall<Q, R> {
     /** Fails the call immediately, because the client is closed. */
     void abandon() {
         CompletableFuture<R> attempt = current;
-        boolean inFlight = attempt != null && !attempt.isDone() && call.kind() != CallKind.READ;
+        boolean inFlight = attempt != null && !attempt.isDone() && call.kind() != CallRetrySafety.READ;
         result.completeExceptionally(CallExecutor.abandoned(call.name(), maybeApplied || inFlight));
         if (attempt != null) {
             attempt.cancel(false);
@@ -106,7 +107,7 @@ final class RetryingCall<Q, R> {
         if (tried.size() >= caller.selector().ring().size()) {
             tried.clear(); // all nodes were tried: start a new round
         }
-        String address = caller.selector().pick(call.kind() != CallKind.READ, tried, nowNanos);
+        String address = caller.selector().pick(call.kind() != CallRetrySafety.READ, tried, nowNanos);
         tried.add(address);
         return address;
     }
@@ -199,8 +200,8 @@ final class RetryingCall<Q, R> {
         }
         // Report the elapsed time of the whole call, not only that of the last attempt.
         boolean onlyOne = failures == 0 || call.pinnedTo() != null;
-        Status timedOut =
-                Status.DEADLINE_EXCEEDED.withDescription(TransportErrorText.timeout(nowNanos - limits.startNanos()));
+        Status timedOut = Status.DEADLINE_EXCEEDED.withDescription(
+                TransportErrorFormatter.timeout(nowNanos - limits.startNanos()));
         return GrpcExceptionMapper.toException(
                 new AttemptFailure(timedOut, null, failure.sent()),
                 call.kind(),

@@ -12,7 +12,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.CallKind;
+import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
@@ -206,7 +206,7 @@ public final class GrpcRenewalStreams implements RenewalStreams {
                     log.debug("The renewal stream to {} broke: {}", node, error.toString());
                     AttemptFailure failure =
                             new AttemptFailure(Status.fromThrowable(error), Status.trailersFromThrowable(error), true);
-                    if (GrpcExceptionMapper.toException(failure, CallKind.READ, "KeepAlive at " + node)
+                    if (GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "KeepAlive at " + node)
                             instanceof AccessRefusedException denial) {
                         renewer.onAccessDenied(node, denial);
                     } else {

@@ -41,7 +41,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
 
     private static final Logger log = LoggerFactory.getLogger(AutoRenewedRegistration.class);
 
-    private final RegistrationEnvironment env;
+    private final RegistrationDependencies env;
     private final InstanceKey key;
     private final RegistrationOptions options;
     private final DesiredInstanceSpec desired;
@@ -62,7 +62,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
     /** A Register request with a lost outcome that could not be verified, because this client may not read the instance. */
     private @Nullable PendingRegistration unverified;
 
-    public AutoRenewedRegistration(InstanceSpec spec, RegistrationOptions options, RegistrationEnvironment env) {
+    public AutoRenewedRegistration(InstanceSpec spec, RegistrationOptions options, RegistrationDependencies env) {
         this.env = env;
         this.key = spec.key();
         this.options = options;
@@ -303,7 +303,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void reclaimed(PendingRegistration lost, ResponseHeader header, @Nullable Instance existing) {
-        LostOutcomeDecision decision = LostOutcomeDecision.of(lost.request, leaseId, existing);
+        UnknownOutcomeRecovery decision = UnknownOutcomeRecovery.of(lost.request, leaseId, existing);
         log.info("The registry no longer has the outcome of registering {}; decision: {}", lost.spec.key(), decision);
         Instance adopted = decision.adopted();
         RegisterCondition condition = decision.condition();

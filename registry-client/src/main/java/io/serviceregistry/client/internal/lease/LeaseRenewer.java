@@ -56,7 +56,7 @@ public final class LeaseRenewer {
 
     private final RecoveringScheduler loop;
     private final RenewalStreams streams;
-    private final RenewalNodeRing nodes;
+    private final RenewalNodeSelector nodes;
     private final RandomGenerator random;
     private final LeaseCounters counts = new LeaseCounters();
 
@@ -78,7 +78,7 @@ public final class LeaseRenewer {
             SerialScheduler scheduler, RenewalStreams streams, Supplier<List<String>> nodes, RandomGenerator random) {
         this.loop = new RecoveringScheduler(scheduler, this::recover);
         this.streams = streams;
-        this.nodes = new RenewalNodeRing(nodes);
+        this.nodes = new RenewalNodeSelector(nodes);
         this.random = random;
     }
 

@@ -18,11 +18,11 @@ final class RegistrationEpoch {
 
     private final SerialScheduler scheduler;
     private final Backoff backoff;
-    private final RegistrationLimiter limiter;
+    private final RegisterConcurrencyLimiter limiter;
     private int number;
     private int failures; // consecutive
 
-    RegistrationEpoch(SerialScheduler scheduler, Backoff backoff, RegistrationLimiter limiter) {
+    RegistrationEpoch(SerialScheduler scheduler, Backoff backoff, RegisterConcurrencyLimiter limiter) {
         this.scheduler = scheduler;
         this.backoff = backoff;
         this.limiter = limiter;
@@ -35,7 +35,7 @@ final class RegistrationEpoch {
     }
 
     /**
-     * Runs a step once the {@linkplain RegistrationLimiter limiter} grants a permit. The permit is released on success, on a retry, or when the epoch
+     * Runs a step once the {@linkplain RegisterConcurrencyLimiter limiter} grants a permit. The permit is released on success, on a retry, or when the epoch
      * ends.
      */
     void runWithPermit(Runnable step) {

@@ -21,12 +21,12 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
 
     private final InstanceKey key;
     private final RegistrationListener listener;
-    private final RegistrationEnvironment env;
+    private final RegistrationDependencies env;
     private final RenewalCounters counts = new RenewalCounters();
     private volatile CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
     private @Nullable AccessRefusedException refusal; // guarded by this
 
-    RegistrationStateHolder(InstanceKey key, RegistrationListener listener, RegistrationEnvironment env) {
+    RegistrationStateHolder(InstanceKey key, RegistrationListener listener, RegistrationDependencies env) {
         super(new RegistrationState.Registering(0));
         this.key = key;
         this.listener = listener;

@@ -49,7 +49,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
 
     private final KnownNodeAddresses known;
     private final NodeSelector selector;
-    private final MemberSource source;
+    private final ClusterMemberLister source;
     private final RecoveringScheduler loop;
     private final RandomGenerator random;
     private final Set<String> loggedUnreachable = new HashSet<>();
@@ -65,7 +65,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     public MemberDiscovery(
             List<String> configured,
             NodeSelector selector,
-            MemberSource source,
+            ClusterMemberLister source,
             SerialScheduler scheduler,
             RandomGenerator random) {
         this.known = new KnownNodeAddresses(configured);

@@ -18,7 +18,7 @@ import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
-import io.serviceregistry.client.internal.watch.WatchEnvironment;
+import io.serviceregistry.client.internal.watch.WatchDependencies;
 import io.serviceregistry.client.internal.watch.WatchObserver;
 import io.serviceregistry.client.internal.watch.WatchUpdate;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ public final class LiveServiceView implements WatchObserver {
 
     /** The dependencies shared by all views of a client. {@code scheduler} must be the scheduler of {@code watches}. */
     public record Environment(
-            SerialScheduler scheduler, WatchEnvironment watches, ListenerNotifier notifier, InstantSource wallClock) {}
+            SerialScheduler scheduler, WatchDependencies watches, ListenerNotifier notifier, InstantSource wallClock) {}
 
     /** Creates a view and loads its cache file, if any. No node is contacted before {@link #start}. */
     public LiveServiceView(ViewQuery query, Environment env) {
@@ -81,7 +81,7 @@ public final class LiveServiceView implements WatchObserver {
         this.watch = new ReconnectingWatch(watchQuery(query), this, env.watches(), true);
     }
 
-    private ServiceSnapshot initialSnapshot(Optional<SavedView> saved) {
+    private ServiceSnapshot initialSnapshot(Optional<CachedServiceViewFile> saved) {
         if (saved.isPresent()) {
             cluster = saved.get().cluster();
             revision = saved.get().revision();
@@ -244,7 +244,7 @@ public final class LiveServiceView implements WatchObserver {
         if (saver != null
                 && current.source() == Source.REGISTRY
                 && !current.all().isEmpty()) {
-            saver.save(new SavedView(
+            saver.save(new CachedServiceViewFile(
                     cluster, revision, current.all(), env.wallClock().instant()));
         }
     }

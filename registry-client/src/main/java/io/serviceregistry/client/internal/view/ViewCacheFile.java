@@ -45,7 +45,7 @@ final class ViewCacheFile {
     }
 
     /** Atomically replaces the file's content. */
-    void save(SavedView view) throws IOException {
+    void save(CachedServiceViewFile view) throws IOException {
         byte[] response = DiscoverResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder()
                         .setClusterId(view.cluster().clusterId())
@@ -70,7 +70,7 @@ final class ViewCacheFile {
     }
 
     /** Returns the saved view, or empty if the file is missing, unreadable or corrupt. */
-    Optional<SavedView> load() {
+    Optional<CachedServiceViewFile> load() {
         try {
             ByteBuffer content = ByteBuffer.wrap(Files.readAllBytes(file));
             if (content.remaining() < HEADER_BYTES
@@ -81,7 +81,7 @@ final class ViewCacheFile {
             }
             content.position(HEADER_BYTES);
             DiscoverResponse response = DiscoverResponse.parseFrom(content.slice());
-            return Optional.of(new SavedView(
+            return Optional.of(new CachedServiceViewFile(
                     ClusterIdentity.of(response.getHeader()),
                     response.getHeader().getRevision(),
                     ClientResponseMapper.instances(response).instances(),

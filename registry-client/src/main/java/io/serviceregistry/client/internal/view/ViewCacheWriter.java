@@ -24,7 +24,7 @@ final class ViewCacheWriter {
     private final ViewCacheFile file;
     private final SerialScheduler scheduler;
     private final Executor writer;
-    private @Nullable SavedView pending;
+    private @Nullable CachedServiceViewFile pending;
     // chained, so that writes never overlap
     private CompletableFuture<Void> writes = CompletableFuture.completedFuture(null);
     private boolean busy; // true during the interval after the start of a write
@@ -37,7 +37,7 @@ final class ViewCacheWriter {
     }
 
     /** Schedules a write of the view. A newer view replaces it if the write has not started yet. */
-    void save(SavedView view) {
+    void save(CachedServiceViewFile view) {
         pending = view;
         if (!busy) {
             busy = true;
@@ -54,14 +54,14 @@ final class ViewCacheWriter {
 
     private void afterPause() {
         busy = false;
-        SavedView next = pending;
+        CachedServiceViewFile next = pending;
         if (next != null) {
             save(next);
         }
     }
 
     private void write() {
-        SavedView view = pending;
+        CachedServiceViewFile view = pending;
         if (view != null) {
             pending = null;
             // Ignore a failure of the previous write, so that a rejected task loses only that one write.
@@ -69,7 +69,7 @@ final class ViewCacheWriter {
         }
     }
 
-    private void write(SavedView view) {
+    private void write(CachedServiceViewFile view) {
         try {
             file.save(view);
             failing = false;

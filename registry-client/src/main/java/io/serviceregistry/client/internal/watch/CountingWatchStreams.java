@@ -3,7 +3,7 @@ package io.serviceregistry.client.internal.watch;
 import io.serviceregistry.client.ClientStats;
 import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.CallKind;
+import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
@@ -43,7 +43,7 @@ public final class CountingWatchStreams implements WatchStreams {
             @Override
             public void onWatchFailure(AttemptFailure failure) {
                 // REVISION_IN_FUTURE means that the registry lost data, so the next stream starts with a snapshot.
-                if (GrpcExceptionMapper.toException(failure, CallKind.READ, "Watch")
+                if (GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "Watch")
                                 .reason()
                         == ErrorReason.REVISION_IN_FUTURE) {
                     resyncs.increment();

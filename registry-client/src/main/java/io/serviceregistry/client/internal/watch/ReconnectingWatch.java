@@ -11,7 +11,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.AttemptFailure;
-import io.serviceregistry.client.internal.call.CallKind;
+import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
@@ -60,7 +60,7 @@ public final class ReconnectingWatch {
     private final WatchQuery query;
     private final WatchObserver observer;
     private final boolean allowStale;
-    private final WatchEnvironment env;
+    private final WatchDependencies env;
     private final RecoveringScheduler loop;
     private final WatchStateHolder state;
     private final WatchResponseAssembler watched = new WatchResponseAssembler();
@@ -83,12 +83,12 @@ public final class ReconnectingWatch {
     private volatile @Nullable Long freshAtNanos;
 
     /** Creates a watch that does not fall back to stale reads. */
-    public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchEnvironment env) {
+    public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchDependencies env) {
         this(query, observer, env, false);
     }
 
     /** Creates a watch that, if its last argument is true, accepts a stale snapshot when no node can provide the requested freshness. */
-    public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchEnvironment env, boolean allowStale) {
+    public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchDependencies env, boolean allowStale) {
         this.query = query;
         this.allowStale = allowStale;
         this.observer = observer;
@@ -304,7 +304,7 @@ public final class ReconnectingWatch {
     }
 
     private void handleFailure(AttemptFailure failure) {
-        RegistryException error = GrpcExceptionMapper.toException(failure, CallKind.READ, "Watch at " + node);
+        RegistryException error = GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "Watch at " + node);
         log.debug("A watch stream failed: {}", error.getMessage());
         if (error.reason() == ErrorReason.INVALID_FIELD) {
             terminate(new WatchState.Rejected(error));

@@ -5,7 +5,7 @@ import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.WatchedInstances;
-import io.serviceregistry.client.internal.UnsharedSortedMap;
+import io.serviceregistry.client.internal.FrozenSortedMap;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.proto.v1.WatchChanges;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchResponseAssembler {
 
     private WatchedInstances current = WatchedInstances.NONE;
-    private SortedMap<InstanceKey, Instance> instances = new UnsharedSortedMap<>(Map.of()); // backs current
+    private SortedMap<InstanceKey, Instance> instances = new FrozenSortedMap<>(Map.of()); // backs current
     private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
     private final Map<InstanceKey, Instance> partialSnapshot = new HashMap<>();
     private final List<InstanceEvent> partialEvents = new ArrayList<>();
@@ -84,7 +84,7 @@ final class WatchResponseAssembler {
 
     private WatchUpdate synced(WatchSynced synced) {
         WatchedInstances previous = current;
-        instances = new UnsharedSortedMap<>(partialSnapshot);
+        instances = new FrozenSortedMap<>(partialSnapshot);
         current = new WatchedInstances(synced.getHeader().getRevision(), instances);
         cluster = ClusterIdentity.of(synced.getHeader());
         discardPartial();
@@ -98,7 +98,7 @@ final class WatchResponseAssembler {
         }
         List<InstanceEvent> events = List.copyOf(partialEvents);
         partialEvents.clear();
-        SortedMap<InstanceKey, Instance> next = new UnsharedSortedMap<>(instances);
+        SortedMap<InstanceKey, Instance> next = new FrozenSortedMap<>(instances);
         for (InstanceEvent event : events) {
             Instance instance = event.instance();
             if (instance == null) {

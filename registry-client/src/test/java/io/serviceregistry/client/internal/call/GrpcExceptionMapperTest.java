@@ -92,7 +92,7 @@ class GrpcExceptionMapperTest {
             String outcome = TYPES.get(reason) == IndeterminateException.class ? "indeterminate" : "not_applied";
             RegistryException error = map(
                     TestResponses.error(Status.Code.FAILED_PRECONDITION, reason, Map.of("outcome", outcome), 0),
-                    CallKind.REPEATABLE_WRITE);
+                    CallRetrySafety.REPEATABLE_WRITE);
             assertThat(error).as(reason).isExactlyInstanceOf(TYPES.get(reason));
             assertThat(error.reason()).isEqualTo(ErrorReason.valueOf(reason));
             assertThat(error.outcome().name()).isEqualToIgnoringCase(outcome);
@@ -107,7 +107,7 @@ class GrpcExceptionMapperTest {
                         "INVALID_FIELD",
                         Map.of("field", "instance.zone", "value", "a b", "rule", "[A-Za-z0-9._-]"),
                         0),
-                CallKind.REPEATABLE_WRITE);
+                CallRetrySafety.REPEATABLE_WRITE);
         assertThat(error.field()).isEqualTo("instance.zone");
         assertThat(error.value()).isEqualTo("a b");
         assertThat(error.rule()).isEqualTo("[A-Za-z0-9._-]");
@@ -132,27 +132,28 @@ class GrpcExceptionMapperTest {
         "INSTANCE_EXISTS, false"
     })
     void onlyTransientErrorsAreRetrySafe(String reason, boolean retried) {
-        assertThat(map(TestResponses.notApplied(Status.Code.UNAVAILABLE, reason), CallKind.SINGLE_WRITE)
+        assertThat(map(TestResponses.notApplied(Status.Code.UNAVAILABLE, reason), CallRetrySafety.SINGLE_WRITE)
                         .isRetrySafe())
                 .isEqualTo(retried);
     }
 
     @ParameterizedTest
-    @EnumSource(CallKind.class)
-    void anIndeterminateAttemptIsRepeatedUnlessItCouldTakeEffectTwice(CallKind kind) {
+    @EnumSource(CallRetrySafety.class)
+    void anIndeterminateAttemptIsRepeatedUnlessItCouldTakeEffectTwice(CallRetrySafety kind) {
         RegistryException error =
                 map(TestResponses.indeterminate(Status.Code.DEADLINE_EXCEEDED, "INDETERMINATE"), kind);
-        assertThat(error.isRetrySafe()).isEqualTo(kind != CallKind.SINGLE_WRITE);
-        assertThat(error.outcome()).isEqualTo(kind == CallKind.READ ? Outcome.NOT_APPLIED : Outcome.INDETERMINATE);
+        assertThat(error.isRetrySafe()).isEqualTo(kind != CallRetrySafety.SINGLE_WRITE);
+        assertThat(error.outcome())
+                .isEqualTo(kind == CallRetrySafety.READ ? Outcome.NOT_APPLIED : Outcome.INDETERMINATE);
     }
 
     @Test
     void aBrokenConnectionMayHaveAppliedAWriteThatWasSent() {
         AttemptFailure sent = new AttemptFailure(Status.UNAVAILABLE, null, true);
         AttemptFailure unsent = new AttemptFailure(Status.UNAVAILABLE, null, false);
-        assertThat(GrpcExceptionMapper.toException(sent, CallKind.REPEATABLE_WRITE, "Register"))
+        assertThat(GrpcExceptionMapper.toException(sent, CallRetrySafety.REPEATABLE_WRITE, "Register"))
                 .isInstanceOf(IndeterminateException.class);
-        assertThat(GrpcExceptionMapper.toException(unsent, CallKind.REPEATABLE_WRITE, "Register"))
+        assertThat(GrpcExceptionMapper.toException(unsent, CallRetrySafety.REPEATABLE_WRITE, "Register"))
                 .isInstanceOf(UnavailableException.class)
                 .extracting(error -> error.outcome())
                 .isEqualTo(Outcome.NOT_APPLIED);
@@ -163,24 +164,26 @@ class GrpcExceptionMapperTest {
     @EnumSource(names = {"CANCELLED", "RESOURCE_EXHAUSTED"})
     void aCallThatWasResetIsRepeatedUnlessItCouldTakeEffectTwice(Status.Code code) {
         AttemptFailure reset = new AttemptFailure(code.toStatus(), null, true);
-        for (CallKind kind : CallKind.values()) {
+        for (CallRetrySafety kind : CallRetrySafety.values()) {
             RegistryException error = GrpcExceptionMapper.toException(reset, kind, "Register");
-            assertThat(error.isRetrySafe()).isEqualTo(kind != CallKind.SINGLE_WRITE);
-            assertThat(error.outcome()).isEqualTo(kind == CallKind.READ ? Outcome.NOT_APPLIED : Outcome.INDETERMINATE);
+            assertThat(error.isRetrySafe()).isEqualTo(kind != CallRetrySafety.SINGLE_WRITE);
+            assertThat(error.outcome())
+                    .isEqualTo(kind == CallRetrySafety.READ ? Outcome.NOT_APPLIED : Outcome.INDETERMINATE);
         }
     }
 
     @Test
     void errorWithoutAnOutcomeIsIndeterminate() {
-        RegistryException error =
-                map(TestResponses.error(Status.Code.UNAVAILABLE, "NO_LEADER", Map.of(), 0), CallKind.REPEATABLE_WRITE);
+        RegistryException error = map(
+                TestResponses.error(Status.Code.UNAVAILABLE, "NO_LEADER", Map.of(), 0),
+                CallRetrySafety.REPEATABLE_WRITE);
         assertThat(error.outcome()).isEqualTo(Outcome.INDETERMINATE);
     }
 
     @Test
     void classifiesAnUnrecognizedReasonByItsGrpcCode() {
-        RegistryException error =
-                map(TestResponses.notApplied(Status.Code.UNAVAILABLE, "MOON_IN_THE_WAY"), CallKind.REPEATABLE_WRITE);
+        RegistryException error = map(
+                TestResponses.notApplied(Status.Code.UNAVAILABLE, "MOON_IN_THE_WAY"), CallRetrySafety.REPEATABLE_WRITE);
         assertThat(error.reason()).isEqualTo(ErrorReason.UNRECOGNIZED);
         assertThat(error.isRetrySafe()).isTrue();
         assertThat(error.outcome()).isEqualTo(Outcome.NOT_APPLIED);
@@ -188,8 +191,8 @@ class GrpcExceptionMapperTest {
 
     @Test
     void permissionDeniedIsNotRetried() {
-        RegistryException error =
-                map(Status.PERMISSION_DENIED.withDescription("no").asRuntimeException(), CallKind.REPEATABLE_WRITE);
+        RegistryException error = map(
+                Status.PERMISSION_DENIED.withDescription("no").asRuntimeException(), CallRetrySafety.REPEATABLE_WRITE);
         assertThat(error.isRetrySafe()).isFalse();
         assertThat(error.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     }
@@ -204,7 +207,7 @@ class GrpcExceptionMapperTest {
                 .isZero();
     }
 
-    private static RegistryException map(StatusRuntimeException error, CallKind kind) {
+    private static RegistryException map(StatusRuntimeException error, CallRetrySafety kind) {
         return GrpcExceptionMapper.toException(failure(error), kind, "Register at n1");
     }
 

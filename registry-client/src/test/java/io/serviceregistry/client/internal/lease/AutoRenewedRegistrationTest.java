@@ -57,7 +57,7 @@ class AutoRenewedRegistrationTest {
     private final SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed());
     private final LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, () -> List.of("a", "b"), random);
     private final RecordingListener listener = new RecordingListener();
-    private final RegistrationEnvironment environment = new RegistrationEnvironment(
+    private final RegistrationDependencies environment = new RegistrationDependencies(
             scheduler,
             registry,
             renewer,
@@ -85,11 +85,11 @@ class AutoRenewedRegistrationTest {
         void limitsConcurrencyAndSkipsARegistrationClosedWhileQueued() {
             registry.delay(Duration.ofSeconds(1));
             List<AutoRenewedRegistration> batch = Stream.generate(() -> start())
-                    .limit(3 * RegistrationLimiter.MAX_IN_FLIGHT)
+                    .limit(3 * RegisterConcurrencyLimiter.MAX_IN_FLIGHT)
                     .toList();
             AutoRenewedRegistration last = start();
             scheduler.advance(Duration.ofMillis(500));
-            assertThat(registry.sent(RegisterRequest.class)).hasSize(RegistrationLimiter.MAX_IN_FLIGHT);
+            assertThat(registry.sent(RegisterRequest.class)).hasSize(RegisterConcurrencyLimiter.MAX_IN_FLIGHT);
             var closed = last.close(CLOSE_TIMEOUT);
             scheduler.advance(Duration.ofSeconds(4));
             assertThat(closed).isDone();
@@ -99,11 +99,12 @@ class AutoRenewedRegistrationTest {
 
         @Test
         void failingRegistrationsDoNotBlockQueuedOnes() {
-            registry.onRegister(request -> request.getRequestId().getSequence() <= 2 * RegistrationLimiter.MAX_IN_FLIGHT
-                    ? lost
-                    : registry.grant(request));
+            registry.onRegister(
+                    request -> request.getRequestId().getSequence() <= 2 * RegisterConcurrencyLimiter.MAX_IN_FLIGHT
+                            ? lost
+                            : registry.grant(request));
             List<AutoRenewedRegistration> batch = Stream.generate(() -> start())
-                    .limit(3 * RegistrationLimiter.MAX_IN_FLIGHT)
+                    .limit(3 * RegisterConcurrencyLimiter.MAX_IN_FLIGHT)
                     .toList();
             scheduler.advance(Duration.ofSeconds(1));
             assertThat(state(batch.get(0))).isInstanceOf(RegistrationState.Registering.class);

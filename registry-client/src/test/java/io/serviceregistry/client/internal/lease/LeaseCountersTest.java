@@ -37,7 +37,7 @@ class LeaseCountersTest {
     private final FakeRenewalStreams streams = new FakeRenewalStreams(scheduler);
     private final SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed());
     private final LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, () -> List.of("a", "b"), random);
-    private final RegistrationEnvironment environment = new RegistrationEnvironment(
+    private final RegistrationDependencies environment = new RegistrationDependencies(
             scheduler,
             registry,
             renewer,

@@ -22,7 +22,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
-import io.serviceregistry.client.internal.watch.WatchEnvironment;
+import io.serviceregistry.client.internal.watch.WatchDependencies;
 import io.serviceregistry.client.testkit.ClientTestSeeds;
 import io.serviceregistry.client.testkit.FakeWatchStreams;
 import io.serviceregistry.client.testkit.ManualScheduler;
@@ -344,7 +344,7 @@ class LiveServiceViewTest {
     }
 
     private LiveServiceView startView(ViewQuery query) {
-        WatchEnvironment watches = new WatchEnvironment(
+        WatchDependencies watches = new WatchDependencies(
                 scheduler,
                 streams,
                 new NodeSelector(List.of("a", "b", "c"), new Random(ClientTestSeeds.seed())),

@@ -72,7 +72,7 @@ class ViewCacheFileFuzzTest {
     void save() throws IOException {
         logger.setLevel(Level.OFF); // each input would log a stack trace
         views = new ViewCacheFile(directory, ViewQuery.of("payments"));
-        views.save(new SavedView(new ClusterIdentity("cluster", 7), 42, List.of(INSTANCE), Instant.EPOCH));
+        views.save(new CachedServiceViewFile(new ClusterIdentity("cluster", 7), 42, List.of(INSTANCE), Instant.EPOCH));
         try (Stream<Path> files = Files.list(directory)) {
             file = files.findFirst().orElseThrow();
         }
@@ -105,7 +105,7 @@ class ViewCacheFileFuzzTest {
                 .isEmpty();
     }
 
-    private Optional<SavedView> load(byte[] checked) {
+    private Optional<CachedServiceViewFile> load(byte[] checked) {
         CRC32C crc = new CRC32C();
         crc.update(checked);
         ByteBuffer sealed = ByteBuffer.allocate(CHECKED_FROM + checked.length)

@@ -35,7 +35,7 @@ class CountingWatchStreamsTest {
     private final ReconnectingWatch watch = new ReconnectingWatch(
             WatchQuery.of("payments"),
             new WatchListenerAdapter(new WatchListener() {}, new ListenerNotifier(Runnable::run, Runnable::run)),
-            new WatchEnvironment(
+            new WatchDependencies(
                     scheduler,
                     counted,
                     new NodeSelector(List.of("a", "b"), new Random(ClientTestSeeds.seed())),

@@ -318,7 +318,7 @@ class ReconnectingWatchTest {
         return new ReconnectingWatch(
                 WatchQuery.of("payments").withFilter(InstanceFilter.ALL),
                 new WatchListenerAdapter(listener, new ListenerNotifier(Runnable::run, Runnable::run)),
-                new WatchEnvironment(
+                new WatchDependencies(
                         scheduler,
                         streams,
                         selector,

@@ -30,7 +30,7 @@ public final class StaleReadPolicy {
     private final Clock clock;
     private final Executor disk;
     private final AtomicBoolean checking = new AtomicBoolean();
-    private volatile @Nullable PendingRevocations revocations;
+    private volatile @Nullable UnappliedRevocations revocations;
     private volatile boolean isolated;
 
     // The end of the log when it was last scanned. Accessed only by check().
@@ -66,7 +66,7 @@ public final class StaleReadPolicy {
 
     /** Returns true if an entry that is in the log, but not applied, may reduce these permissions. */
     boolean mayBeRevoked(Permissions rights) {
-        PendingRevocations known = revocations;
+        UnappliedRevocations known = revocations;
         return known != null && isReplayed()
                 ? known.affect(rights)
                 : !rights.unenforced() && !rights.grants().isEmpty();
@@ -113,7 +113,7 @@ public final class StaleReadPolicy {
     private void examineTail() throws IOException {
         LocalLogReader.End end = log.end();
         if (!end.equals(examined)) {
-            PendingRevocations found = new PendingRevocations();
+            UnappliedRevocations found = new UnappliedRevocations();
             log.readAfter(
                     Math.max(log.committedAtStart(), views.current().image().logIndex()), found::add);
             revocations = found;

@@ -1,21 +1,21 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.cluster.ClusterControl;
 import io.serviceregistry.node.api.cluster.ClusterEvent;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
+import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.PeerStatusSource;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
@@ -66,7 +66,7 @@ public final class AdminOperations {
     private final Supplier<NodeStatusReport> ownStatus;
     private final PeerStatusSource peers;
     private final ClusterEventLog eventLog;
-    private final ClusterControl control;
+    private final ClusterMembershipControl control;
     private final ApiCommandSubmitter submissions;
     private final AdmissionControl admission;
     private final ScheduledExecutorService timer;
@@ -77,7 +77,7 @@ public final class AdminOperations {
             Supplier<NodeStatusReport> ownStatus,
             PeerStatusSource peers,
             ClusterEventLog eventLog,
-            ClusterControl control,
+            ClusterMembershipControl control,
             ApiCommandSubmitter submissions,
             AdmissionControl admission,
             ScheduledExecutorService timer) {
@@ -127,7 +127,7 @@ public final class AdminOperations {
     /** Authorizes a status request. Returns a filter for the services ({@code namespace/service}) that the caller may see. */
     private CompletableFuture<Predicate<String>> authorizeStatusRead(ApiCaller caller) {
         return admission
-                .authorizeLocally(admission.admit(caller, ApiAction.LOOK, RequiredPermission.ANY_GRANT))
+                .authorizeLocally(admission.admit(caller, ApiRequestKind.LOOK, RequiredPermission.ANY_GRANT))
                 .thenApply(rights -> held -> {
                     String[] names = held.split("/", 2);
                     ServiceKey service = new ServiceKey(names[0], names[1]);
@@ -197,8 +197,8 @@ public final class AdminOperations {
 
     private CompletableFuture<Void> manage(
             ApiCaller caller, String auditText, String timeoutMessage, Supplier<CompletableFuture<Void>> change) {
-        AccessTicket ticket = admission.admit(
-                caller, ApiAction.MANAGE, RequiredPermission.of(AccessVerb.OPERATE, AccessScope.EVERYTHING));
+        AdmittedRequest ticket = admission.admit(
+                caller, ApiRequestKind.MANAGE, RequiredPermission.of(AccessVerb.OPERATE, AccessScope.EVERYTHING));
         CompletableFuture<Void> changed = admission
                 .authorizeLinearizably(ticket)
                 .thenCompose(allowed -> withTimeout(caller, timeoutMessage, change.get()));
@@ -228,13 +228,13 @@ public final class AdminOperations {
             ApiCaller caller,
             @Nullable RequestId request,
             OverrideScope scope,
-            DeclaredStatus status,
+            DeclaredInstanceStatus status,
             String reason,
             String owner,
             long expiresAfterMillis) {
-        if (status != DeclaredStatus.DRAINING
-                && status != DeclaredStatus.OUT_OF_SERVICE
-                && status != DeclaredStatus.DOWN) {
+        if (status != DeclaredInstanceStatus.DRAINING
+                && status != DeclaredInstanceStatus.OUT_OF_SERVICE
+                && status != DeclaredInstanceStatus.DOWN) {
             throw new FieldValidationException("status", status.name(), OVERRIDE_RULE);
         }
         SetOverride command = new SetOverride(
@@ -260,7 +260,7 @@ public final class AdminOperations {
 
     private CompletableFuture<CommandPosition> submit(ApiCaller caller, @Nullable RequestId request, Command command) {
         return submissions
-                .submit(caller, ApiAction.OVERRULE, WritePriority.LEAVE, request, command)
+                .submit(caller, ApiRequestKind.OVERRULE, WritePriority.LEAVE, request, command)
                 .thenApply(CommandResult::position);
     }
 

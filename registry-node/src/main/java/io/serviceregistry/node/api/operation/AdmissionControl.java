@@ -4,11 +4,11 @@ import io.serviceregistry.node.api.cluster.NodeReadiness;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.NotServingException.Reason;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -42,7 +42,7 @@ public final class AdmissionControl {
     private final AuthServices auth;
     private final ViewPublisher views;
     private final ReadBarrier barrier;
-    private final BiConsumer<ApiCaller, ApiAction> observer;
+    private final BiConsumer<ApiCaller, ApiRequestKind> observer;
     private final Semaphore pendingDenials = new Semaphore(MAX_PENDING_DENIALS);
     private final LongAdder anonymousCalls = new LongAdder();
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
@@ -55,7 +55,7 @@ public final class AdmissionControl {
             AuthServices auth,
             ViewPublisher views,
             ReadBarrier barrier,
-            BiConsumer<ApiCaller, ApiAction> observer) {
+            BiConsumer<ApiCaller, ApiRequestKind> observer) {
         this.readiness = readiness;
         this.auth = auth;
         this.views = views;
@@ -84,22 +84,23 @@ public final class AdmissionControl {
      * @throws NotServingException if the caller must use another node
      * @throws RateLimitExceededException if the caller exceeds its rate limit
      */
-    AccessTicket admit(ApiCaller caller, ApiAction action, RequiredPermission... needs) {
+    AdmittedRequest admit(ApiCaller caller, ApiRequestKind action, RequiredPermission... needs) {
         return admit(caller, action, false, needs);
     }
 
     /** Admits a read. A node that is not ready may still admit it if the caller accepts data of unknown age. */
-    AccessTicket admitRead(ApiCaller caller, ApiAction action, ReadParameters read, RequiredPermission... needs) {
+    AdmittedRequest admitRead(
+            ApiCaller caller, ApiRequestKind action, ReadConsistencyParameters read, RequiredPermission... needs) {
         return admit(caller, action, read.acceptsUnknownAge(), needs);
     }
 
-    private AccessTicket admit(
-            ApiCaller caller, ApiAction action, boolean acceptsUnknownAge, RequiredPermission... needs) {
+    private AdmittedRequest admit(
+            ApiCaller caller, ApiRequestKind action, boolean acceptsUnknownAge, RequiredPermission... needs) {
         observer.accept(caller, action);
         if (action.needsReadyNode()) {
             requireServing(acceptsUnknownAge);
         }
-        AccessTicket ticket = new AccessTicket(
+        AdmittedRequest ticket = new AdmittedRequest(
                 caller,
                 action,
                 auth.authenticator().authenticate(caller.credentials(), caller.address()),
@@ -120,14 +121,15 @@ public final class AdmissionControl {
                 !ticket.identity().isAnonymous() && ticket.findPermissions(view).isPresent();
         auth.rateLimiter()
                 .acquire(action.rateLimit(), authenticated ? ticket.identity().toString() : caller.address());
-        if (action != ApiAction.RENEW || !ticket.isAllowedBy(view)) { // allowed renewals are tracked per lease instead
+        if (action != ApiRequestKind.RENEW
+                || !ticket.isAllowedBy(view)) { // allowed renewals are tracked per lease instead
             ticket.trackMissing(view, ticket.needs());
         }
         return ticket;
     }
 
     /** Authorizes a request that needs no quorum. If no quorum confirms a denial, the local state decides, if it has caught up. */
-    CompletableFuture<Permissions> authorizeLocally(AccessTicket ticket) {
+    CompletableFuture<Permissions> authorizeLocally(AdmittedRequest ticket) {
         CatalogView view = views.current();
         if (ticket.isAllowedBy(view)) {
             return CompletableFuture.completedFuture(ticket.require(view));
@@ -142,7 +144,7 @@ public final class AdmissionControl {
     }
 
     /** Authorizes a request before it is proposed or waits, so that unauthorized callers cause no log writes and occupy no read slots. */
-    CompletableFuture<?> authorizeInAdvance(AccessTicket ticket) {
+    CompletableFuture<?> authorizeInAdvance(AdmittedRequest ticket) {
         return ticket.isAllowedBy(views.current())
                 ? CompletableFuture.completedFuture(null)
                 : confirmedView(ticket, ticket.caller().timeout()).thenApply(ticket::require);
@@ -152,14 +154,14 @@ public final class AdmissionControl {
      * Authorizes a change that the state machine does not check, such as a membership change. Uses a linearizable view if the caller's
      * permission could have been revoked.
      */
-    CompletableFuture<ReadView> authorizeLinearizably(AccessTicket ticket) {
+    CompletableFuture<AuthorizedReadView> authorizeLinearizably(AdmittedRequest ticket) {
         CatalogView view = views.current();
         boolean irrevocable =
                 ticket.identity().isOperator() || (!auth.effectiveAccess(view).enforced() && ticket.isAllowedBy(view));
         return (irrevocable
                         ? CompletableFuture.completedFuture(view)
                         : confirmedView(ticket, ticket.caller().timeout()))
-                .thenApply(found -> ReadView.of(found, ticket));
+                .thenApply(found -> AuthorizedReadView.of(found, ticket));
     }
 
     /** Returns the founding id of the cluster, or 0 if this node has applied none. */
@@ -176,7 +178,7 @@ public final class AdmissionControl {
      * Returns a linearizable view. Only a limited number of locally denied requests may wait for one, so that they cannot crowd out
      * authorized callers.
      */
-    CompletableFuture<CatalogView> confirmedView(AccessTicket ticket, Duration within) {
+    CompletableFuture<CatalogView> confirmedView(AdmittedRequest ticket, Duration within) {
         if (ticket.isAllowedBy(views.current())) {
             return barrier.await(within);
         }
@@ -186,10 +188,10 @@ public final class AdmissionControl {
     }
 
     /** Starts the audit record of a change. Nothing is logged if auditing is off for this request. */
-    AuditRecorder audit(AccessTicket ticket, Supplier<String> auditText) {
+    AuditRecorder audit(AdmittedRequest ticket, Supplier<String> auditText) {
         boolean enabled = auth.audit().isAlwaysOn()
                 || auth.effectiveAccess(views.current()).enforced()
-                || (ticket.action() == ApiAction.GRANT && ticket.tracksPermissions(views.current()));
+                || (ticket.action() == ApiRequestKind.GRANT && ticket.tracksPermissions(views.current()));
         return new AuditRecorder(
                 enabled ? Optional.of(auth.audit()) : Optional.empty(),
                 ticket.identity(),

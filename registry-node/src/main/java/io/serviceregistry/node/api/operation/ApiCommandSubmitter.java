@@ -3,9 +3,9 @@ package io.serviceregistry.node.api.operation;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.core.command.Command;
@@ -56,11 +56,11 @@ public final class ApiCommandSubmitter {
      * @throws FeatureLevelRequiredException if a member may not support the command
      */
     CompletableFuture<CommandResult> submit(
-            ApiCaller caller, ApiAction action, WritePriority lane, @Nullable RequestId request, Command command) {
+            ApiCaller caller, ApiRequestKind action, WritePriority lane, @Nullable RequestId request, Command command) {
         if (request != null) {
             InstanceValidator.request("request_id", request);
         }
-        AccessTicket ticket = admission.admit(caller, action, Objects.requireNonNull(command.requiredPermission()));
+        AdmittedRequest ticket = admission.admit(caller, action, Objects.requireNonNull(command.requiredPermission()));
         int level = views.current().image().featureLevel();
         if (command.requiredLevel() > level) {
             // Checked before the command is logged, because a member that runs an older version would halt on it.
@@ -87,7 +87,11 @@ public final class ApiCommandSubmitter {
 
     /** Writes a command. {@code withCaller} is true if the feature level allows the caller's identity in the log entry. */
     private CompletableFuture<CommandResult> write(
-            AccessTicket ticket, WritePriority lane, @Nullable RequestId request, Command command, boolean withCaller) {
+            AdmittedRequest ticket,
+            WritePriority lane,
+            @Nullable RequestId request,
+            Command command,
+            boolean withCaller) {
         Duration timeout = ticket.caller().timeout();
         long notAfterMillis = views.current().image().timeMillis()
                 + timeout.plus(NOT_AFTER_SLACK).toMillis();

@@ -1,10 +1,10 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -15,13 +15,13 @@ import java.util.concurrent.CompletableFuture;
 /** Authorizes backup requests and provides the state to back up. Thread-safe and non-blocking. */
 public final class BackupOperations {
     private final String version;
-    private final AuthorizedReader reads;
+    private final AuthorizedCatalogReader reads;
     private final AdmissionControl admission;
     private final Clock clock;
 
     public BackupOperations(String version, ConsistentViewProvider reads, AdmissionControl admission, Clock clock) {
         this.version = version;
-        this.reads = new AuthorizedReader(reads, admission);
+        this.reads = new AuthorizedCatalogReader(reads, admission);
         this.admission = admission;
         this.clock = clock;
     }
@@ -33,10 +33,10 @@ public final class BackupOperations {
      * @throws FieldValidationException if the read options contradict each other
      * @throws NotServingException if the caller must use another node
      */
-    public CompletableFuture<ReadView> state(ApiCaller caller, ReadParameters read) {
+    public CompletableFuture<AuthorizedReadView> state(ApiCaller caller, ReadConsistencyParameters read) {
         read.check("read");
-        AccessTicket ticket = admission.admitRead(
-                caller, ApiAction.BACK_UP, read, RequiredPermission.of(AccessVerb.ADMIN, AccessScope.EVERYTHING));
+        AdmittedRequest ticket = admission.admitRead(
+                caller, ApiRequestKind.BACK_UP, read, RequiredPermission.of(AccessVerb.ADMIN, AccessScope.EVERYTHING));
         return admission
                 .audit(ticket, () -> "back up")
                 .track(

@@ -3,9 +3,9 @@ package io.serviceregistry.node.api.operation;
 import io.serviceregistry.node.api.cluster.ViewFreshness;
 import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.ViewPublisher;
@@ -60,11 +60,11 @@ public final class ConsistentViewProvider {
     }
 
     /**
-     * Returns the view for a read that has just arrived, without permissions. API operations use {@link AuthorizedReader} instead.
+     * Returns the view for a read that has just arrived, without permissions. API operations use {@link AuthorizedCatalogReader} instead.
      *
      * @return a future that may fail with {@code NoQuorumException} or {@link NotFreshEnoughException}
      */
-    CompletableFuture<ReadView> view(ReadParameters options, Duration timeout) {
+    CompletableFuture<AuthorizedReadView> view(ReadConsistencyParameters options, Duration timeout) {
         counter(options.level()).increment();
         return switch (options.level()) {
             case LINEARIZABLE -> limitWaiting(barrier.await(timeout));
@@ -74,14 +74,14 @@ public final class ConsistentViewProvider {
     }
 
     /** Returns this node's current view and an upper bound on its age. */
-    ReadView now() {
+    AuthorizedReadView now() {
         // Reads the age first: if a view is published in between, the response is fresher than reported, never staler.
         OptionalLong ageMillis = freshness.ageMillis();
-        return new ReadView(views.current(), ageMillis, Permissions.NONE);
+        return new AuthorizedReadView(views.current(), ageMillis, Permissions.NONE);
     }
 
-    private CompletableFuture<ReadView> local(long maxAgeMillis) {
-        ReadView view = now();
+    private CompletableFuture<AuthorizedReadView> local(long maxAgeMillis) {
+        AuthorizedReadView view = now();
         OptionalLong ageMillis = view.isAgeUnknown() ? OptionalLong.empty() : view.ageMillis();
         if (maxAgeMillis != 0 && (ageMillis.isEmpty() || ageMillis.getAsLong() > maxAgeMillis)) {
             String age = ageMillis.isEmpty() ? "unknown" : ageMillis.getAsLong() + " ms";
@@ -91,7 +91,7 @@ public final class ConsistentViewProvider {
         return CompletableFuture.completedFuture(view);
     }
 
-    private CompletableFuture<ReadView> atLeast(long revision, Duration timeout) {
+    private CompletableFuture<AuthorizedReadView> atLeast(long revision, Duration timeout) {
         CatalogView current = views.current();
         if (current.image().revision() >= revision) {
             return CompletableFuture.completedFuture(withoutPermissions(current));
@@ -107,7 +107,7 @@ public final class ConsistentViewProvider {
         return limitWaiting(reached);
     }
 
-    private CompletableFuture<ReadView> limitWaiting(CompletableFuture<CatalogView> view) {
+    private CompletableFuture<AuthorizedReadView> limitWaiting(CompletableFuture<CatalogView> view) {
         if (waiting.incrementAndGet() > MAX_WAITING) {
             waiting.decrementAndGet();
             view.cancel(false);
@@ -117,7 +117,7 @@ public final class ConsistentViewProvider {
                 .thenApply(ConsistentViewProvider::withoutPermissions);
     }
 
-    private static ReadView withoutPermissions(CatalogView view) {
-        return new ReadView(view, OptionalLong.empty(), Permissions.NONE);
+    private static AuthorizedReadView withoutPermissions(CatalogView view) {
+        return new AuthorizedReadView(view, OptionalLong.empty(), Permissions.NONE);
     }
 }

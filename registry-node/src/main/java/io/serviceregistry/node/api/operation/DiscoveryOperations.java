@@ -4,15 +4,15 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.api.validation.SelectorParser;
 import io.serviceregistry.node.api.view.AliasPermissions;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CaseInsensitiveServiceFinder;
-import io.serviceregistry.node.api.view.CatalogSource;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
-import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -69,7 +69,8 @@ public final class DiscoveryOperations {
      *
      * @param service the service, with the default namespace applied
      */
-    public record ServiceResult(ReadView from, ServiceKey service, InstanceCriteria criteria, InstancePager paging) {}
+    public record ServiceResult(
+            AuthorizedReadView from, ServiceKey service, InstanceSelectionCriteria criteria, InstancePager paging) {}
 
     /**
      * The view and criteria of a query for the instances of a namespace.
@@ -77,7 +78,10 @@ public final class DiscoveryOperations {
      * @param service restricts the query to one service, if present
      */
     public record InstancesResult(
-            ReadView from, String namespace, Optional<ServiceKey> service, InstanceCriteria criteria) {
+            AuthorizedReadView from,
+            String namespace,
+            Optional<ServiceKey> service,
+            InstanceSelectionCriteria criteria) {
         /** Returns the matching instances, sorted by service name and instance id. */
         public Stream<InstanceView> instances() {
             CatalogView view = from.view();
@@ -89,7 +93,7 @@ public final class DiscoveryOperations {
     }
 
     /** An instance, and the view in which it was found. */
-    public record InstanceResult(ReadView from, InstanceView instance) {}
+    public record InstanceResult(AuthorizedReadView from, InstanceView instance) {}
 
     /** The instance counts of a service. {@code counts} omits statuses that no instance has. */
     public record ServiceSummary(
@@ -101,25 +105,25 @@ public final class DiscoveryOperations {
             long modifiedRevision) {}
 
     /** A page of services. {@code nextPageToken} is empty on the last page. */
-    public record ServicesResult(ReadView from, List<ServiceSummary> services, String nextPageToken) {}
+    public record ServicesResult(AuthorizedReadView from, List<ServiceSummary> services, String nextPageToken) {}
 
     private final String clusterId;
-    private final CatalogSource catalog;
+    private final CatalogReadSource catalog;
 
-    public DiscoveryOperations(String clusterId, CatalogSource catalog) {
+    public DiscoveryOperations(String clusterId, CatalogReadSource catalog) {
         this.clusterId = clusterId;
         this.catalog = catalog;
     }
 
     /** Returns the catalog that these operations read. */
-    public CatalogSource catalog() {
+    public CatalogReadSource catalog() {
         return catalog;
     }
 
     /** Looks up the instances of a service. */
     public CompletableFuture<ServiceResult> discover(ApiCaller caller, DiscoveryQuery query) {
         ServiceKey key = InstanceValidator.service("", query.service());
-        InstanceCriteria criteria = InstanceCriteria.from(query);
+        InstanceSelectionCriteria criteria = InstanceSelectionCriteria.from(query);
         InstancePager paging = InstancePager.forQuery(clusterId, key, criteria, query);
         return view(caller, AccessScope.of(key), query.read()).thenApply(from -> {
             from.requireKnown(() -> from.view().instancesOf(key).stream().anyMatch(criteria::accepts));
@@ -132,14 +136,15 @@ public final class DiscoveryOperations {
         String namespace = InstanceValidator.namespace("namespace", query.namespace());
         Optional<ServiceKey> service =
                 query.service().map(name -> InstanceValidator.service("", new ServiceKey(namespace, name)));
-        InstanceCriteria criteria =
-                InstanceCriteria.of(query.filter(), SelectorParser.parse("selector", query.selector()));
+        InstanceSelectionCriteria criteria =
+                InstanceSelectionCriteria.of(query.filter(), SelectorParser.parse("selector", query.selector()));
         return view(caller, service.map(AccessScope::of).orElse(AccessScope.anyServiceIn(namespace)), query.read())
                 .thenApply(from -> new InstancesResult(from, namespace, service, criteria));
     }
 
     /** Returns an instance regardless of its status. Fails with {@link NoSuchInstanceException} if it is not registered. */
-    public CompletableFuture<InstanceResult> instance(ApiCaller caller, InstanceKey instance, ReadParameters read) {
+    public CompletableFuture<InstanceResult> instance(
+            ApiCaller caller, InstanceKey instance, ReadConsistencyParameters read) {
         InstanceKey key = InstanceValidator.key("key", instance);
         return view(caller, AccessScope.of(key.service()), read).thenApply(from -> {
             Optional<InstanceView> found = from.view().find(key);
@@ -154,7 +159,7 @@ public final class DiscoveryOperations {
      * @param aliases the {@link AliasPermissions} that the caller is about to register for the instance, and must be allowed to use
      */
     public CompletableFuture<Optional<InstanceView>> findForRegistrant(
-            ApiCaller caller, InstanceKey instance, List<String> aliases, ReadParameters read) {
+            ApiCaller caller, InstanceKey instance, List<String> aliases, ReadConsistencyParameters read) {
         InstanceKey key = InstanceValidator.key("key", instance);
         RequiredPermission[] needs = Stream.concat(
                         Stream.of(RequiredPermission.of(AccessVerb.REGISTER, key.service())),
@@ -181,7 +186,7 @@ public final class DiscoveryOperations {
      * @param pageToken the token from the previous response; empty for the first page
      */
     public CompletableFuture<ServicesResult> services(
-            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadParameters read) {
+            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadConsistencyParameters read) {
         String checkedNamespace = InstanceValidator.namespace("namespace", namespace);
         int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofServices(clusterId, checkedNamespace);
@@ -191,17 +196,19 @@ public final class DiscoveryOperations {
     }
 
     /** Finds the lease id of an instance in order to renew it. Needs the register permission, not the discover permission. */
-    CompletableFuture<Optional<Long>> findLease(ApiCaller caller, InstanceKey key, ReadParameters read) {
+    CompletableFuture<Optional<Long>> findLease(ApiCaller caller, InstanceKey key, ReadConsistencyParameters read) {
         return catalog.viewToWrite(caller, read, RequiredPermission.of(AccessVerb.REGISTER, key.service()))
                 .thenApply(from ->
                         from.view().find(key).map(found -> found.instance().leaseId()));
     }
 
-    private CompletableFuture<ReadView> view(ApiCaller caller, AccessScope scope, ReadParameters read) {
+    private CompletableFuture<AuthorizedReadView> view(
+            ApiCaller caller, AccessScope scope, ReadConsistencyParameters read) {
         return catalog.view(caller, read, RequiredPermission.of(AccessVerb.DISCOVER, scope));
     }
 
-    private static ServicesResult page(ReadView from, String namespace, int size, String after, PageTokenCodec tokens) {
+    private static ServicesResult page(
+            AuthorizedReadView from, String namespace, int size, String after, PageTokenCodec tokens) {
         List<Service> found = from.services(namespace, after, size + 1);
         from.requireKnown(() -> !found.isEmpty());
         boolean more = found.size() > size;

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.core.common.ServiceKey;
 
 /**
@@ -18,7 +18,7 @@ public record DiscoveryQuery(
         String selector,
         PreferredZone zone,
         PageRequest part,
-        ReadParameters read) {
+        ReadConsistencyParameters read) {
     /**
      * The zone whose instances a caller prefers.
      *

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.GrantValidator;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.auth.MissingPermissionTracker;
 import io.serviceregistry.node.core.access.Grant;
@@ -34,17 +34,17 @@ public final class GrantOperations {
     static final int MAX_PAGE_SIZE = 100;
 
     /** The names under which this node identifies a caller. */
-    public record CallerIdentity(ReadView from, List<String> names) {}
+    public record CallerIdentity(AuthorizedReadView from, List<String> names) {}
 
     /** A page of grants. {@code nextPageToken} is empty on the last page. */
-    public record Page(ReadView from, List<Grant> grants, String nextPageToken) {}
+    public record Page(AuthorizedReadView from, List<Grant> grants, String nextPageToken) {}
 
     /** A report of this node's callers that lack a permission. */
-    public record MissingPermissionsResult(ReadView from, MissingPermissionTracker.Report report) {}
+    public record MissingPermissionsResult(AuthorizedReadView from, MissingPermissionTracker.Report report) {}
 
     private final String clusterId;
     private final AuthServices auth;
-    private final AuthorizedReader reads;
+    private final AuthorizedCatalogReader reads;
     private final ApiCommandSubmitter submissions;
 
     public GrantOperations(
@@ -55,14 +55,14 @@ public final class GrantOperations {
             AdmissionControl admission) {
         this.clusterId = clusterId;
         this.auth = auth;
-        this.reads = new AuthorizedReader(consistency, admission);
+        this.reads = new AuthorizedCatalogReader(consistency, admission);
         this.submissions = submissions;
     }
 
     /** Returns the caller's own identity and permissions. */
     public CompletableFuture<CallerIdentity> self(ApiCaller caller) {
-        AccessTicket ticket = reads.admission().admit(caller, ApiAction.LOOK);
-        return reads.view(ticket, ReadParameters.LOCAL)
+        AdmittedRequest ticket = reads.admission().admit(caller, ApiRequestKind.LOOK);
+        return reads.view(ticket, ReadConsistencyParameters.LOCAL)
                 .thenApply(from -> new CallerIdentity(from, ticket.identity().allNames()));
     }
 
@@ -86,7 +86,8 @@ public final class GrantOperations {
     }
 
     /** Returns a page of grants, sorted by subject. A {@code pageSize} of 0 means the maximum. */
-    public CompletableFuture<Page> page(ApiCaller caller, long pageSize, String pageToken, ReadParameters read) {
+    public CompletableFuture<Page> page(
+            ApiCaller caller, long pageSize, String pageToken, ReadConsistencyParameters read) {
         long size = FieldValidator.number("page_size", pageSize, 0, MAX_PAGE_SIZE) == 0 ? MAX_PAGE_SIZE : pageSize;
         PageTokenCodec tokens = PageTokenCodec.ofGrants(clusterId);
         String after = pageToken.isEmpty() ? "" : tokens.decode(pageToken);
@@ -104,7 +105,7 @@ public final class GrantOperations {
 
     /** Returns the recent callers of this node that lack a permission, taking all acknowledged grants into account. */
     public CompletableFuture<MissingPermissionsResult> missingPermissions(ApiCaller caller) {
-        return reads.view(caller, RequiredPermission.MANAGE_GRANTS, ReadParameters.LINEARIZABLE)
+        return reads.view(caller, RequiredPermission.MANAGE_GRANTS, ReadConsistencyParameters.LINEARIZABLE)
                 .thenApply(from -> new MissingPermissionsResult(
                         from,
                         auth.missingPermissions().report(from.view().image().access())));
@@ -113,7 +114,7 @@ public final class GrantOperations {
     /** Submits a command to the write queue that registrations cannot delay, because a revocation may be needed to stop a flood of them. */
     private CompletableFuture<CommandPosition> submit(ApiCaller caller, @Nullable RequestId request, Command command) {
         return submissions
-                .submit(caller, ApiAction.GRANT, WritePriority.LEAVE, request, command)
+                .submit(caller, ApiRequestKind.GRANT, WritePriority.LEAVE, request, command)
                 .thenApply(CommandResult::position);
     }
 }

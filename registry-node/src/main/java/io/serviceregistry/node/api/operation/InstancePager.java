@@ -20,9 +20,10 @@ public record InstancePager(PageTokenCodec tokens, String after, int limit) {
 
     /** Returns the pager for a query. Throws {@link FieldValidationException} or {@link InvalidPageTokenException} if the query is invalid. */
     static InstancePager forQuery(
-            String clusterId, ServiceKey service, InstanceCriteria criteria, DiscoveryQuery query) {
+            String clusterId, ServiceKey service, InstanceSelectionCriteria criteria, DiscoveryQuery query) {
         PageTokenCodec tokens = PageTokenCodec.ofInstances(clusterId, service, criteria, query.selector());
-        int limit = (int) FieldValidator.number("limit", query.part().limit(), 0, InstanceCriteria.MAX_INSTANCES);
+        int limit =
+                (int) FieldValidator.number("limit", query.part().limit(), 0, InstanceSelectionCriteria.MAX_INSTANCES);
         String token = query.part().token();
         return new InstancePager(tokens, token.isEmpty() ? "" : tokens.decode(token), limit);
     }

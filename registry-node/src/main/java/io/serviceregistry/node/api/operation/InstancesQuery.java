@@ -1,7 +1,7 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import java.util.Optional;
 
 /**
@@ -13,4 +13,8 @@ import java.util.Optional;
  * @param read the required read consistency
  */
 public record InstancesQuery(
-        String namespace, Optional<String> service, HealthFilter filter, String selector, ReadParameters read) {}
+        String namespace,
+        Optional<String> service,
+        HealthFilter filter,
+        String selector,
+        ReadConsistencyParameters read) {}

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.view.CatalogSource;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.feed.ChangeFeed;
-import io.serviceregistry.node.feed.ChangeHistory;
+import io.serviceregistry.node.feed.ChangeLogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.feed.ChangeSubscription;
 import io.serviceregistry.node.watch.WatchHub;
@@ -15,28 +15,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** The catalog of this node's own replica. */
-public final class LocalCatalogSource implements CatalogSource {
+public final class LocalCatalogSource implements CatalogReadSource {
 
-    private final AuthorizedReader reads;
+    private final AuthorizedCatalogReader reads;
     private final ChangeFeed feed;
     private final WatchHub hub;
 
     public LocalCatalogSource(
             ConsistentViewProvider consistency, AdmissionControl admission, ChangeFeed feed, WatchHub hub) {
-        this.reads = new AuthorizedReader(consistency, admission);
+        this.reads = new AuthorizedCatalogReader(consistency, admission);
         this.feed = feed;
         this.hub = hub;
     }
 
     @Override
-    public CompletableFuture<ReadView> view(ApiCaller caller, ReadParameters read, RequiredPermission... needs) {
+    public CompletableFuture<AuthorizedReadView> view(
+            ApiCaller caller, ReadConsistencyParameters read, RequiredPermission... needs) {
         read.check("read");
-        return reads.view(reads.admission().admitRead(caller, ApiAction.READ, read, needs), read);
+        return reads.view(reads.admission().admitRead(caller, ApiRequestKind.READ, read, needs), read);
     }
 
     @Override
-    public CompletableFuture<ReadView> viewToWrite(ApiCaller caller, ReadParameters read, RequiredPermission... needs) {
-        return reads.view(reads.admission().admit(caller, ApiAction.RENEW, needs), read);
+    public CompletableFuture<AuthorizedReadView> viewToWrite(
+            ApiCaller caller, ReadConsistencyParameters read, RequiredPermission... needs) {
+        return reads.view(reads.admission().admit(caller, ApiRequestKind.RENEW, needs), read);
     }
 
     @Override
@@ -45,7 +47,7 @@ public final class LocalCatalogSource implements CatalogSource {
     }
 
     @Override
-    public ChangeHistory history() {
+    public ChangeLogView history() {
         return hub.history();
     }
 

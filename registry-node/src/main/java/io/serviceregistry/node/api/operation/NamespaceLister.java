@@ -1,9 +1,9 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.PageSize;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
@@ -29,14 +29,14 @@ public final class NamespaceLister {
             String namespace, int services, int impairedServices, int heldServices, int total, int healthy) {}
 
     /** A page of namespaces, sorted by name. {@code nextPageToken} is empty on the last page. */
-    public record Page(ReadView from, List<Summary> namespaces, String nextPageToken) {}
+    public record Page(AuthorizedReadView from, List<Summary> namespaces, String nextPageToken) {}
 
     private final String clusterId;
-    private final AuthorizedReader reads;
+    private final AuthorizedCatalogReader reads;
 
     public NamespaceLister(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
         this.clusterId = clusterId;
-        this.reads = new AuthorizedReader(consistency, admission);
+        this.reads = new AuthorizedCatalogReader(consistency, admission);
     }
 
     /**
@@ -45,7 +45,8 @@ public final class NamespaceLister {
      * @param pageSize 0 for the default
      * @param pageToken the token from the previous response; empty for the first page
      */
-    public CompletableFuture<Page> page(ApiCaller caller, long pageSize, String pageToken, ReadParameters read) {
+    public CompletableFuture<Page> page(
+            ApiCaller caller, long pageSize, String pageToken, ReadConsistencyParameters read) {
         int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofNamespaces(clusterId);
         String after = pageToken.isEmpty() ? null : tokens.decode(pageToken);
@@ -53,7 +54,7 @@ public final class NamespaceLister {
                 .thenApply(from -> page(from, size, after, tokens));
     }
 
-    private static Page page(ReadView from, int size, @Nullable String after, PageTokenCodec tokens) {
+    private static Page page(AuthorizedReadView from, int size, @Nullable String after, PageTokenCodec tokens) {
         TreePMap<ServiceKey, Service> all = from.view().image().services();
         List<Summary> page = new ArrayList<>();
         String last = after;

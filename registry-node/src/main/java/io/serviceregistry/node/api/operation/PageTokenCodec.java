@@ -67,7 +67,7 @@ record PageTokenCodec(String list, String parameterNames) {
 
     /** Returns the token codec for the instances that a query selects. */
     static PageTokenCodec ofInstances(
-            String clusterId, ServiceKey service, InstanceCriteria criteria, String selector) {
+            String clusterId, ServiceKey service, InstanceSelectionCriteria criteria, String selector) {
         // The selector comes last because it may contain line breaks, which no other part can.
         String list = String.join(
                 "\n",

@@ -1,18 +1,18 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.feed.ChangeHistory;
-import io.serviceregistry.node.feed.ChangeHistory.HistoryItem;
+import io.serviceregistry.node.feed.ChangeLogView;
+import io.serviceregistry.node.feed.ChangeLogView.HistoryItem;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,16 +27,20 @@ public final class RecentChangesReader {
      * @param newestRevision the newest revision that was searched
      */
     public record Page(
-            ReadView from, List<HistoryItem> changes, String nextPageToken, long oldestRevision, long newestRevision) {}
+            AuthorizedReadView from,
+            List<HistoryItem> changes,
+            String nextPageToken,
+            long oldestRevision,
+            long newestRevision) {}
 
     private final String clusterId;
-    private final AuthorizedReader reads;
-    private final ChangeHistory history;
+    private final AuthorizedCatalogReader reads;
+    private final ChangeLogView history;
 
     public RecentChangesReader(
-            String clusterId, ConsistentViewProvider consistency, AdmissionControl admission, ChangeHistory history) {
+            String clusterId, ConsistentViewProvider consistency, AdmissionControl admission, ChangeLogView history) {
         this.clusterId = clusterId;
-        this.reads = new AuthorizedReader(consistency, admission);
+        this.reads = new AuthorizedCatalogReader(consistency, admission);
         this.history = history;
     }
 
@@ -61,7 +65,7 @@ public final class RecentChangesReader {
         return reads.view(
                         caller,
                         RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)),
-                        ReadParameters.LOCAL)
+                        ReadConsistencyParameters.LOCAL)
                 .thenApply(from -> page(
                         from,
                         tokens,
@@ -74,7 +78,7 @@ public final class RecentChangesReader {
                                 size)));
     }
 
-    private static Page page(ReadView from, PageTokenCodec tokens, ChangeHistory.Page found) {
+    private static Page page(AuthorizedReadView from, PageTokenCodec tokens, ChangeLogView.Page found) {
         from.requireKnown(() -> !found.changes().isEmpty());
         return new Page(
                 from,

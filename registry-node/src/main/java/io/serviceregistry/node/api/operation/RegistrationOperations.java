@@ -1,15 +1,15 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.cluster.RenewalSubmitter;
+import io.serviceregistry.node.api.cluster.LeaseRenewalSubmitter;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.NotServingException;
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
@@ -57,7 +57,7 @@ public final class RegistrationOperations {
     private final AdmissionControl admission;
 
     public RegistrationOperations(
-            ApiCommandSubmitter submissions, RenewalSubmitter renewals, AdmissionControl admission) {
+            ApiCommandSubmitter submissions, LeaseRenewalSubmitter renewals, AdmissionControl admission) {
         this.submissions = submissions;
         this.renewals = new RenewalAuthorizer(renewals, admission);
         this.admission = admission;
@@ -81,7 +81,7 @@ public final class RegistrationOperations {
         return submissions
                 .submit(
                         caller,
-                        ApiAction.REGISTER,
+                        ApiRequestKind.REGISTER,
                         WritePriority.REGISTRATION,
                         request,
                         new RegisterInstance(spec, condition, previousLeaseId))
@@ -96,15 +96,15 @@ public final class RegistrationOperations {
                 0,
                 seenRevision);
         return submissions
-                .submit(caller, ApiAction.REGISTER, WritePriority.REGISTRATION, null, command)
+                .submit(caller, ApiRequestKind.REGISTER, WritePriority.REGISTRATION, null, command)
                 .thenApply(CommandResult::position);
     }
 
     /** Renews 1..{@link #MAX_RENEWALS} distinct leases. The array is neither modified nor retained. */
     public CompletableFuture<Renewed> renew(ApiCaller caller, long[] leaseIds) {
         long[] sorted = sortedDistinct(leaseIds);
-        AccessTicket ticket = admission.admit(
-                caller, ApiAction.RENEW, RequiredPermission.of(AccessVerb.REGISTER, AccessScope.ANY_SERVICE));
+        AdmittedRequest ticket = admission.admit(
+                caller, ApiRequestKind.RENEW, RequiredPermission.of(AccessVerb.REGISTER, AccessScope.ANY_SERVICE));
         return renewals.renew(ticket, sorted);
     }
 
@@ -112,7 +112,7 @@ public final class RegistrationOperations {
     public CompletableFuture<Updated> update(ApiCaller caller, @Nullable RequestId request, UpdateInstance update) {
         UpdateInstance command = InstanceValidator.update(update);
         return submissions
-                .submit(caller, ApiAction.REGISTER, lane(command.status()), request, command)
+                .submit(caller, ApiRequestKind.REGISTER, lane(command.status()), request, command)
                 .thenApply(RegistrationOperations::updated);
     }
 
@@ -121,7 +121,7 @@ public final class RegistrationOperations {
         return submissions
                 .submit(
                         caller,
-                        ApiAction.REGISTER,
+                        ApiRequestKind.REGISTER,
                         WritePriority.REGISTRATION,
                         request,
                         InstanceValidator.report(report))
@@ -134,7 +134,7 @@ public final class RegistrationOperations {
         DeregisterInstance command = new DeregisterInstance(
                 InstanceValidator.key("key", key), InstanceValidator.leaseId("lease_id", leaseId));
         return submissions
-                .submit(caller, ApiAction.REGISTER, WritePriority.LEAVE, request, command)
+                .submit(caller, ApiRequestKind.REGISTER, WritePriority.LEAVE, request, command)
                 .thenApply(CommandResult::position);
     }
 
@@ -146,7 +146,7 @@ public final class RegistrationOperations {
      */
     public <T> CompletableFuture<T> forward(
             ApiCaller caller, String auditText, Supplier<CompletableFuture<T>> write, RequiredPermission... needs) {
-        AccessTicket ticket = admission.admit(caller, ApiAction.REGISTER, needs);
+        AdmittedRequest ticket = admission.admit(caller, ApiRequestKind.REGISTER, needs);
         return admission
                 .audit(ticket, () -> auditText)
                 .track(
@@ -160,10 +160,10 @@ public final class RegistrationOperations {
     }
 
     /** Returns the write queue for a status change. Taking an instance out of service has priority over registrations. */
-    private static WritePriority lane(@Nullable DeclaredStatus status) {
-        return status == DeclaredStatus.DRAINING
-                        || status == DeclaredStatus.OUT_OF_SERVICE
-                        || status == DeclaredStatus.DOWN
+    private static WritePriority lane(@Nullable DeclaredInstanceStatus status) {
+        return status == DeclaredInstanceStatus.DRAINING
+                        || status == DeclaredInstanceStatus.OUT_OF_SERVICE
+                        || status == DeclaredInstanceStatus.DOWN
                 ? WritePriority.LEAVE
                 : WritePriority.REGISTRATION;
     }

@@ -2,7 +2,7 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.operation.RegistrationOperations.Renewed;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -38,10 +38,10 @@ public final class RenewByKeyOperation {
      */
     public CompletableFuture<Void> renew(ApiCaller caller, InstanceKey instance) {
         InstanceKey key = InstanceValidator.key("key", instance);
-        return attempt(caller, key, ReadParameters.LOCAL)
+        return attempt(caller, key, ReadConsistencyParameters.LOCAL)
                 .thenCompose(first -> first == Attempt.RENEWED
                         ? CompletableFuture.completedFuture(first)
-                        : attempt(caller, key, ReadParameters.LINEARIZABLE))
+                        : attempt(caller, key, ReadConsistencyParameters.LINEARIZABLE))
                 .thenAccept(last -> requireFound(key, last));
     }
 
@@ -52,7 +52,7 @@ public final class RenewByKeyOperation {
         }
     }
 
-    private CompletableFuture<Attempt> attempt(ApiCaller caller, InstanceKey key, ReadParameters read) {
+    private CompletableFuture<Attempt> attempt(ApiCaller caller, InstanceKey key, ReadConsistencyParameters read) {
         return discovery
                 .findLease(caller, key, read)
                 .thenCompose(lease -> lease.isEmpty()

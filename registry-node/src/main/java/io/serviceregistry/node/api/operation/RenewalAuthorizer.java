@@ -1,10 +1,10 @@
 package io.serviceregistry.node.api.operation;
 
-import io.serviceregistry.node.api.cluster.RenewalSubmitter;
+import io.serviceregistry.node.api.cluster.LeaseRenewalSubmitter;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations.Renewed;
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.AdmittedRequest;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
  * revision of the permissions used. If that view denies a lease, or permissions have changed when the command is applied, the renewals are
  * authorized again against a linearizable view. A revocation thus takes effect immediately, and a normal renewal needs no read barrier.
  */
-record RenewalAuthorizer(RenewalSubmitter renewals, AdmissionControl admission) {
+record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admission) {
     /** Maximum wait for a linearizable view. After this time, the lease holder should try another node. */
     private static final Duration AUTHORIZE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -40,7 +40,7 @@ record RenewalAuthorizer(RenewalSubmitter renewals, AdmissionControl admission) 
             RequiredPermission.of(AccessVerb.REGISTER, AccessScope.EVERYTHING);
 
     /** Renews leases, given in ascending order. Fails with {@link AuthorizationException} if the caller may renew none of them. */
-    CompletableFuture<Renewed> renew(AccessTicket ticket, long[] leaseIds) {
+    CompletableFuture<Renewed> renew(AdmittedRequest ticket, long[] leaseIds) {
         CatalogView view = admission.view();
         if (!allowsAll(view, ticket, leaseIds)) {
             return reauthorize(ticket, leaseIds);
@@ -54,20 +54,20 @@ record RenewalAuthorizer(RenewalSubmitter renewals, AdmissionControl admission) 
                                 : toRenewed(result, List.of()));
     }
 
-    private static boolean allowsAll(CatalogView view, AccessTicket ticket, long[] leaseIds) {
+    private static boolean allowsAll(CatalogView view, AdmittedRequest ticket, long[] leaseIds) {
         if (!ticket.isAllowedBy(view)) {
             return false;
         }
-        ReadView from = ReadView.of(view, ticket);
+        AuthorizedReadView from = AuthorizedReadView.of(view, ticket);
         boolean allLeasesKnown =
                 leaseIds[leaseIds.length - 1] < view.image().scalars().nextLeaseId();
         return (allLeasesKnown || from.permissions().allows(REGISTER_ANY))
                 && denied(from, ticket, leaseIds).isEmpty();
     }
 
-    private CompletableFuture<Renewed> reauthorize(AccessTicket ticket, long[] leaseIds) {
+    private CompletableFuture<Renewed> reauthorize(AdmittedRequest ticket, long[] leaseIds) {
         return admission.confirmedView(ticket, AUTHORIZE_TIMEOUT).thenCompose(view -> {
-            List<Long> denied = denied(ReadView.of(view, ticket), ticket, leaseIds);
+            List<Long> denied = denied(AuthorizedReadView.of(view, ticket), ticket, leaseIds);
             if (denied.size() == leaseIds.length) {
                 // The error omits the service name, because lease ids can be guessed.
                 throw AuthorizationException.missingPermission(
@@ -81,7 +81,7 @@ record RenewalAuthorizer(RenewalSubmitter renewals, AdmissionControl admission) 
     }
 
     /** Returns the leases that the caller may not renew. Unknown leases are not included: the state machine reports their outcome. */
-    private static List<Long> denied(ReadView from, AccessTicket ticket, long[] leaseIds) {
+    private static List<Long> denied(AuthorizedReadView from, AdmittedRequest ticket, long[] leaseIds) {
         if ((ticket.tracksPermissions(from.view()) ? from.permissions().withoutAnonymous() : from.permissions())
                 .allows(REGISTER_ANY)) {
             return List.of();

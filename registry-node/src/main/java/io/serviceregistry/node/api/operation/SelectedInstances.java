@@ -22,7 +22,7 @@ import java.util.Optional;
 public record SelectedInstances(
         List<InstanceView> instances, Optional<EmptyReason> emptyReason, boolean held, int total, boolean spilledOver) {
     /** Selects the matching instances of a service. The result is empty if the view does not contain the service. */
-    public static SelectedInstances of(CatalogView view, ServiceKey service, InstanceCriteria criteria) {
+    public static SelectedInstances of(CatalogView view, ServiceKey service, InstanceSelectionCriteria criteria) {
         return view.service(service)
                 .map(found -> of(found, criteria))
                 .orElseGet(() -> new SelectedInstances(
@@ -34,7 +34,7 @@ public record SelectedInstances(
     }
 
     /** Selects the matching instances of a service, by scanning all of them. */
-    public static SelectedInstances of(ServiceView service, InstanceCriteria criteria) {
+    public static SelectedInstances of(ServiceView service, InstanceSelectionCriteria criteria) {
         List<InstanceView> all = service.instances();
         List<InstanceView> matching = criteria.matchesAll()
                 ? all

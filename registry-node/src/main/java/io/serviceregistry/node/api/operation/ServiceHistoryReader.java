@@ -2,12 +2,12 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
-import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -20,14 +20,14 @@ import java.util.concurrent.CompletableFuture;
 public final class ServiceHistoryReader {
 
     /** A page of history entries, newest first. {@code nextPageToken} is empty on the last page. */
-    public record Page(ReadView from, List<HistoryRecord> entries, String nextPageToken) {}
+    public record Page(AuthorizedReadView from, List<ChangeHistoryRecord> entries, String nextPageToken) {}
 
     private final String clusterId;
-    private final AuthorizedReader reads;
+    private final AuthorizedCatalogReader reads;
 
     public ServiceHistoryReader(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
         this.clusterId = clusterId;
-        this.reads = new AuthorizedReader(consistency, admission);
+        this.reads = new AuthorizedCatalogReader(consistency, admission);
     }
 
     /**
@@ -42,7 +42,7 @@ public final class ServiceHistoryReader {
             String instanceId,
             long pageSize,
             String pageToken,
-            ReadParameters read) {
+            ReadConsistencyParameters read) {
         ServiceKey key = InstanceValidator.service("", service);
         if (!instanceId.isEmpty()) {
             FieldValidator.visible("instance_id", instanceId, InstanceValidator.MAX_NAME_BYTES);
@@ -57,12 +57,13 @@ public final class ServiceHistoryReader {
                     if (image.featureLevel() < FeatureLevel.ACCESS_CONTROL) {
                         throw new FeatureLevelRequiredException(FeatureLevel.ACCESS_CONTROL, image.featureLevel());
                     }
-                    List<HistoryRecord> found = image.history().headMap(before, false).descendingMap().values().stream()
-                            .filter(entry -> entry.key().service().equals(key)
-                                    && (instanceId.isEmpty()
-                                            || entry.key().instanceId().equals(instanceId)))
-                            .limit(size + 1L)
-                            .toList();
+                    List<ChangeHistoryRecord> found =
+                            image.history().headMap(before, false).descendingMap().values().stream()
+                                    .filter(entry -> entry.key().service().equals(key)
+                                            && (instanceId.isEmpty()
+                                                    || entry.key().instanceId().equals(instanceId)))
+                                    .limit(size + 1L)
+                                    .toList();
                     from.requireKnown(() -> !found.isEmpty());
                     return found.size() > size
                             ? new Page(

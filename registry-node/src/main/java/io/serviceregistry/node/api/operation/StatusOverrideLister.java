@@ -3,12 +3,12 @@ package io.serviceregistry.node.api.operation;
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.PageSize;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.RateLimitExceededException;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -36,14 +36,14 @@ public final class StatusOverrideLister {
     private static final String SEPARATOR = "\n";
 
     /** A page of status overrides, narrowest scope first. {@code nextPageToken} is empty on the last page. */
-    public record Page(ReadView from, List<StatusOverride> overrides, String nextPageToken) {}
+    public record Page(AuthorizedReadView from, List<StatusOverride> overrides, String nextPageToken) {}
 
     private final String clusterId;
-    private final AuthorizedReader reads;
+    private final AuthorizedCatalogReader reads;
 
     public StatusOverrideLister(String clusterId, ConsistentViewProvider consistency, AdmissionControl admission) {
         this.clusterId = clusterId;
-        this.reads = new AuthorizedReader(consistency, admission);
+        this.reads = new AuthorizedCatalogReader(consistency, admission);
     }
 
     /**
@@ -54,7 +54,7 @@ public final class StatusOverrideLister {
      * @param pageToken the token from the previous response; empty for the first page
      */
     public CompletableFuture<Page> page(
-            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadParameters read) {
+            ApiCaller caller, String namespace, long pageSize, String pageToken, ReadConsistencyParameters read) {
         String only = FieldValidator.optionalName("namespace", namespace, InstanceValidator.MAX_NAME_BYTES);
         int size = PageSize.of(pageSize);
         PageTokenCodec tokens = PageTokenCodec.ofOverrides(clusterId, only);
@@ -74,7 +74,9 @@ public final class StatusOverrideLister {
                 new ApiCaller(caller.address(), caller.timeoutAtMost(COUNT_TIMEOUT), caller.credentials());
         try {
             return reads.view(
-                            shortTimeout, checked.requiredPermission(), new ReadParameters(Level.AT_LEAST, revision, 0))
+                            shortTimeout,
+                            checked.requiredPermission(),
+                            new ReadConsistencyParameters(Level.AT_LEAST, revision, 0))
                     .handle((from, failure) -> failure == null
                             ? OptionalInt.of(from.view().countInstances(checked))
                             : OptionalInt.empty());
@@ -84,7 +86,7 @@ public final class StatusOverrideLister {
     }
 
     private static Page page(
-            ReadView from, String only, int size, @Nullable OverrideScope after, PageTokenCodec tokens) {
+            AuthorizedReadView from, String only, int size, @Nullable OverrideScope after, PageTokenCodec tokens) {
         TreePMap<OverrideScope, StatusOverride> all = from.view().image().overrides();
         List<StatusOverride> page = new ArrayList<>();
         OverrideScope last = after;

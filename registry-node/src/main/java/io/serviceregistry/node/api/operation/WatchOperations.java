@@ -5,15 +5,15 @@ import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.NotServingException.Reason;
 import io.serviceregistry.node.api.error.RevisionInFutureException;
 import io.serviceregistry.node.api.operation.WatchParameters.ResumePoint;
-import io.serviceregistry.node.api.request.AccessTicket;
-import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.SelectorParser;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CallerWatchAuthorizer;
-import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.consistency.DigestMismatch;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.state.StateImage;
@@ -49,14 +49,14 @@ public final class WatchOperations {
     static final int MAX_SPREAD_MILLIS = 10_000;
 
     private final String clusterId;
-    private final AuthorizedReader reads;
+    private final AuthorizedCatalogReader reads;
     private final WatchHub hub;
 
     /** Creates the watch operations. All watches are cancelled when {@code admission} stops, because they never complete by themselves. */
     public WatchOperations(
             String clusterId, ConsistentViewProvider consistency, AdmissionControl admission, WatchHub hub) {
         this.clusterId = clusterId;
-        this.reads = new AuthorizedReader(consistency, admission);
+        this.reads = new AuthorizedCatalogReader(consistency, admission);
         this.hub = hub;
         admission.whenStopping(() -> hub.closeAll(AdmissionControl.stopping()));
     }
@@ -74,13 +74,14 @@ public final class WatchOperations {
         WatchFilter filter = filter(query);
         query.read().check("read");
         query.resume().ifPresent(WatchOperations::check);
-        AccessTicket ticket =
-                reads.admission().admitRead(caller, ApiAction.WATCH, query.read(), CallerWatchAuthorizer.needs(filter));
+        AdmittedRequest ticket = reads.admission()
+                .admitRead(caller, ApiRequestKind.WATCH, query.read(), CallerWatchAuthorizer.needs(filter));
         return reads.view(ticket, query.read())
                 .thenCompose(from -> {
                     from.requireKnown(() -> canContinue(from, query) && hasInstances(from, filter));
                     return isBehind(from, query)
-                            ? reads.view(ticket, ReadParameters.LINEARIZABLE) // includes every committed revision
+                            ? reads.view(
+                                    ticket, ReadConsistencyParameters.LINEARIZABLE) // includes every committed revision
                             : CompletableFuture.completedFuture(from);
                 })
                 .thenApply(from -> {
@@ -99,13 +100,13 @@ public final class WatchOperations {
     }
 
     /** Returns true unless the caller has seen a later state, or one of another cluster. */
-    private boolean canContinue(ReadView from, WatchParameters query) {
+    private boolean canContinue(AuthorizedReadView from, WatchParameters query) {
         return !isBehind(from, query)
                 && query.resume().map(point -> isSameCluster(point, from)).orElse(true);
     }
 
     /** Returns true if an instance matches in each service that is watched by name, or else in the namespace. */
-    private static boolean hasInstances(ReadView from, WatchFilter filter) {
+    private static boolean hasInstances(AuthorizedReadView from, WatchFilter filter) {
         CatalogView view = from.view();
         if (filter.services().isEmpty()) {
             return from.services(filter.namespace(), "", Integer.MAX_VALUE).stream()
@@ -117,7 +118,7 @@ public final class WatchOperations {
     }
 
     /** Returns true if this node may not have applied the revision or the founding id that the caller has seen. */
-    private boolean isBehind(ReadView from, WatchParameters query) {
+    private boolean isBehind(AuthorizedReadView from, WatchParameters query) {
         StateImage image = from.view().image();
         return query.resume()
                 .filter(point -> point.clusterId().equals(clusterId))
@@ -126,7 +127,7 @@ public final class WatchOperations {
                 .isPresent();
     }
 
-    private boolean isSameCluster(ResumePoint point, ReadView from) {
+    private boolean isSameCluster(ResumePoint point, AuthorizedReadView from) {
         return point.clusterId().equals(clusterId)
                 && (point.foundingId() == 0 || point.foundingId() == from.view().bootstrapId());
     }
@@ -159,7 +160,7 @@ public final class WatchOperations {
     /** Returns the selected instances of each service that a watch names. The query must already have been validated. */
     public static SortedMap<String, SelectedInstances> explain(CatalogView view, WatchParameters query) {
         WatchFilter filter = filter(query);
-        InstanceCriteria criteria = InstanceCriteria.of(query.filter(), selector(query));
+        InstanceSelectionCriteria criteria = InstanceSelectionCriteria.of(query.filter(), selector(query));
         SortedMap<String, SelectedInstances> explained = new TreeMap<>();
         filter.services()
                 .forEach(service -> explained.put(
@@ -168,7 +169,7 @@ public final class WatchOperations {
     }
 
     /** Returns this node's current view and an upper bound on its age. */
-    public ReadView now() {
+    public AuthorizedReadView now() {
         return reads.consistency().now();
     }
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import java.util.List;
 import java.util.Optional;
 
@@ -18,7 +18,7 @@ public record WatchParameters(
         List<String> services,
         HealthFilter filter,
         String selector,
-        ReadParameters read,
+        ReadConsistencyParameters read,
         Optional<ResumePoint> resume) {
     /** The cluster and revision that an earlier watch reached, from which a new watch resumes. */
     public record ResumePoint(String clusterId, long foundingId, long revision) {}

@@ -4,9 +4,9 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.ZoneKey;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
@@ -223,10 +223,10 @@ public final class InstanceValidator {
         return valid;
     }
 
-    private static InstanceOrigin origin(String path, InstanceOrigin origin) {
-        if (!origin.equals(InstanceOrigin.NONE)) {
+    private static ProtocolSpecificData origin(String path, ProtocolSpecificData origin) {
+        if (!origin.equals(ProtocolSpecificData.NONE)) {
             FieldValidator.name(path + ".door", origin.protocol(), MAX_SHORT_NAME_BYTES);
-            FieldValidator.text(path + ".document", origin.document(), InstanceOrigin.MAX_DOCUMENT_BYTES);
+            FieldValidator.text(path + ".document", origin.document(), ProtocolSpecificData.MAX_DOCUMENT_BYTES);
         }
         return origin;
     }

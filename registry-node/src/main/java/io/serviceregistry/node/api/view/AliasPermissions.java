@@ -37,18 +37,18 @@ public final class AliasPermissions {
     }
 
     /** Returns the grants that allow registering a service. Scans all grants. */
-    public static Stream<Grant> registrants(ReadView from, ServiceKey service) {
+    public static Stream<Grant> registrants(AuthorizedReadView from, ServiceKey service) {
         return from.view().image().access().grants().values().stream()
                 .filter(grant -> allows(grant, RequiredPermission.of(AccessVerb.REGISTER, service)));
     }
 
     /** Returns true if every grant that allows registering a service also allows the alias. Scans all grants. */
-    public static boolean allRegistrantsMay(ReadView from, ServiceKey service, RequiredPermission alias) {
+    public static boolean allRegistrantsMay(AuthorizedReadView from, ServiceKey service, RequiredPermission alias) {
         return registrants(from, service).allMatch(grant -> allows(grant, alias));
     }
 
     /** Returns true if a rule allows registering a service by its exact name, without a wildcard. Scans all grants. */
-    public static boolean isGrantedByName(ReadView from, ServiceKey service) {
+    public static boolean isGrantedByName(AuthorizedReadView from, ServiceKey service) {
         return registrants(from, service)
                 .flatMap(grant -> grant.rules().stream())
                 .anyMatch(rule ->

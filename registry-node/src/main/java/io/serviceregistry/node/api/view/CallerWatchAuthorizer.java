@@ -1,7 +1,7 @@
 package io.serviceregistry.node.api.view;
 
 import io.serviceregistry.node.api.error.AuthorizationException;
-import io.serviceregistry.node.api.request.AccessTicket;
+import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -20,14 +20,14 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
     /** Interval for recording a watch's missing permissions again, as the watch may be weeks old when an operator requests the report. */
     private static final long TRACK_INTERVAL_MILLIS = 30_000;
 
-    private final AccessTicket ticket;
+    private final AdmittedRequest ticket;
     private final WatchFilter requested;
     private final Permissions initialPermissions;
     private final long grantedAtRevision;
     private volatile long checkedAtRevision;
     private volatile long trackedAtMillis;
 
-    public CallerWatchAuthorizer(AccessTicket ticket, ReadView from, WatchFilter requested) {
+    public CallerWatchAuthorizer(AdmittedRequest ticket, AuthorizedReadView from, WatchFilter requested) {
         this.ticket = ticket;
         this.requested = requested;
         this.initialPermissions = from.permissions();

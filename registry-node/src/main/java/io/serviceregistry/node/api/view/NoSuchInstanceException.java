@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class NoSuchInstanceException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final transient @Nullable ReadView from;
+    private final transient @Nullable AuthorizedReadView from;
 
     /** Creates an exception that refers to no particular catalog view. */
     public NoSuchInstanceException(InstanceKey key) {
@@ -18,13 +18,13 @@ public final class NoSuchInstanceException extends RuntimeException {
     /**
      * @param from the catalog view that does not contain the instance
      */
-    public NoSuchInstanceException(InstanceKey key, @Nullable ReadView from) {
+    public NoSuchInstanceException(InstanceKey key, @Nullable AuthorizedReadView from) {
         super("no instance " + key, null, false, false);
         this.from = from;
     }
 
     /** Returns the catalog view that did not contain the instance, if known. */
-    public Optional<ReadView> from() {
+    public Optional<AuthorizedReadView> from() {
         return Optional.ofNullable(from);
     }
 }

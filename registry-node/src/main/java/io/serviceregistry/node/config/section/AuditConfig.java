@@ -19,7 +19,7 @@ public record AuditConfig(Path file, boolean always, long maxBytes) {
         RangeCheck.checkSize("audit.max-size", maxBytes, "16KB", "1024GB");
     }
 
-    public static AuditConfig read(ConfigValues values, Path dataDir) {
+    public static AuditConfig read(TypedConfigReader values, Path dataDir) {
         String text = values.text(FILE);
         boolean off = text.matches("(?i)off|false|no|none|disabled?");
         if (off) {

@@ -23,7 +23,7 @@ public record AuthConfig(boolean enforced, Optional<Path> operators, Optional<Jw
         }
     }
 
-    public static AuthConfig read(ConfigValues values) {
+    public static AuthConfig read(TypedConfigReader values) {
         String mode = values.text(MODE);
         if (!mode.equalsIgnoreCase("open") && !mode.equalsIgnoreCase("closed")) {
             throw new ConfigException(MODE, mode, "open or closed");

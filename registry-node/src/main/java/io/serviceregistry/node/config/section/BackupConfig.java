@@ -22,7 +22,7 @@ public record BackupConfig(Optional<Path> dir, Duration interval, int keep) {
         RangeCheck.check(KEEP, keep, 1, 1_000);
     }
 
-    public static BackupConfig read(ConfigValues values, Path dataDir) {
+    public static BackupConfig read(TypedConfigReader values, Path dataDir) {
         Optional<Path> dir = values.findDirectory(DIR);
         if (dir.isPresent() && absolute(dir.get()).startsWith(absolute(dataDir))) {
             throw new ConfigException(
@@ -37,7 +37,7 @@ public record BackupConfig(Optional<Path> dir, Duration interval, int keep) {
         return new BackupConfig(dir, values.duration(INTERVAL), values.number(KEEP));
     }
 
-    private static boolean isDefault(ConfigValues values, String key) {
+    private static boolean isDefault(TypedConfigReader values, String key) {
         return values.text(key).equals(ConfigKeys.DEFAULTS.get(key));
     }
 

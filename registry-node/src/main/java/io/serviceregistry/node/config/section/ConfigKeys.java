@@ -84,7 +84,7 @@ public final class ConfigKeys {
         keys.put(JwtConfig.KEYS_CA, "");
         keys.put(JwtConfig.KEYS_TOKEN_FILE, "");
         keys.put(JwtConfig.CLAIM, "sub");
-        keys.put(UiConfig.ORIGINS, "");
+        keys.put(WebUiConfig.ORIGINS, "");
         keys.put("budget.reads", "200000");
         keys.put("budget.writes", "50000");
         keys.put("budget.renewals", "200000");

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param bridge the Consul agent with which the catalog is synchronized
  * @param datacenter the datacenter name, in lower case; also used as a label in DNS names
  */
-public record ConsulConfig(ProtocolConfig protocol, Optional<ServerUrl> bridge, String datacenter) {
+public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge, String datacenter) {
     public static final String BRIDGE = "consul.bridge";
     public static final String DATACENTER = "consul.datacenter";
 
@@ -21,9 +21,9 @@ public record ConsulConfig(ProtocolConfig protocol, Optional<ServerUrl> bridge, 
         }
     }
 
-    public static ConsulConfig read(ConfigValues values) {
+    public static ConsulConfig read(TypedConfigReader values) {
         return new ConsulConfig(
-                ProtocolConfig.read("consul", values),
+                CompatApiConfig.read("consul", values),
                 Optional.of(values.text(BRIDGE)).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),
                 values.text(DATACENTER).toLowerCase(Locale.ROOT));
     }

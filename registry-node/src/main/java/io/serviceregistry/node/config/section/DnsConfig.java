@@ -14,7 +14,7 @@ import java.util.Locale;
  * @param datacenter the value of {@code consul.datacenter}
  */
 public record DnsConfig(
-        ProtocolConfig protocol,
+        CompatApiConfig protocol,
         List<String> domains,
         String datacenter,
         Duration ttl,
@@ -37,7 +37,7 @@ public record DnsConfig(
 
     public DnsConfig {
         domains = List.copyOf(domains);
-        RangeCheck.check(protocol.portKey(), protocol.port(), 1, ProtocolConfig.MAX_PORT);
+        RangeCheck.check(protocol.portKey(), protocol.port(), 1, CompatApiConfig.MAX_PORT);
         if (domains.isEmpty() || domains.size() > MAX_DOMAINS) {
             throw new ConfigException(DOMAIN, domains.size(), "1 to " + MAX_DOMAINS + " domains");
         }
@@ -55,9 +55,9 @@ public record DnsConfig(
         RangeCheck.check(WEIGHT_SCALE, weightScale, 1, 256);
     }
 
-    public static DnsConfig read(ConfigValues values) {
+    public static DnsConfig read(TypedConfigReader values) {
         return new DnsConfig(
-                ProtocolConfig.read("dns", values),
+                CompatApiConfig.read("dns", values),
                 values.list(DOMAIN).stream()
                         .map(domain -> domain.toLowerCase(Locale.ROOT).replaceAll("^\\.|\\.$", ""))
                         .toList(),

@@ -30,7 +30,7 @@ public record DnsRecursionConfig(List<InetSocketAddress> recursors, List<CidrBlo
         }
     }
 
-    static DnsRecursionConfig read(ConfigValues values) {
+    static DnsRecursionConfig read(TypedConfigReader values) {
         return new DnsRecursionConfig(
                 values.list(RECURSORS).stream()
                         .map(DnsRecursionConfig::recursor)

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param peers the Eureka servers to which registrations are replicated
  */
-public record EurekaConfig(ProtocolConfig protocol, List<ServerUrl> peers) {
+public record EurekaConfig(CompatApiConfig protocol, List<ServerUrl> peers) {
     public static final String PEERS = "eureka.peers";
 
     /** The number of Eureka peers is limited because the leader tracks the replicated state of every instance for each of them. */
@@ -22,9 +22,9 @@ public record EurekaConfig(ProtocolConfig protocol, List<ServerUrl> peers) {
         }
     }
 
-    public static EurekaConfig read(ConfigValues values) {
+    public static EurekaConfig read(TypedConfigReader values) {
         return new EurekaConfig(
-                ProtocolConfig.read("eureka", values),
+                CompatApiConfig.read("eureka", values),
                 values.list(PEERS).stream()
                         .map(url -> ServerUrl.parse(PEERS, url))
                         .distinct()

@@ -40,7 +40,7 @@ public record HealthCheckConfig(Set<RestrictedTarget> allowed) {
         allowed = Set.copyOf(allowed);
     }
 
-    public static HealthCheckConfig read(ConfigValues values) {
+    public static HealthCheckConfig read(TypedConfigReader values) {
         return new HealthCheckConfig(
                 values.list(ALLOW).stream().map(RestrictedTarget::of).collect(Collectors.toSet()));
     }

@@ -38,7 +38,7 @@ public record JwtConfig(
         }
     }
 
-    static Optional<JwtConfig> read(ConfigValues values) {
+    static Optional<JwtConfig> read(TypedConfigReader values) {
         List<String> all = List.of(ISSUER, AUDIENCE, KEYS);
         List<String> missing =
                 all.stream().filter(key -> values.text(key).isEmpty()).toList();
@@ -65,7 +65,7 @@ public record JwtConfig(
         return "file".equals(keys.getScheme());
     }
 
-    private static URI keys(ConfigValues values) {
+    private static URI keys(TypedConfigReader values) {
         String text = values.text(KEYS);
         if (!text.contains("://")) {
             return values.findFile(KEYS).orElseThrow().toUri();

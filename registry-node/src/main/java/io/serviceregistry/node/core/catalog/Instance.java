@@ -1,7 +1,7 @@
 package io.serviceregistry.node.core.catalog;
 
-import io.serviceregistry.node.core.common.ChangeStamp;
 import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.RevisionAndTime;
 
 /**
  * A registered service instance. Immutable.
@@ -28,7 +28,7 @@ public record Instance(
     public static final long NO_REMOVAL = Long.MAX_VALUE;
 
     /** Returns a newly registered instance. */
-    public static Instance registered(InstanceSpec spec, long leaseId, ChangeStamp at, ChangeReason reason) {
+    public static Instance registered(InstanceSpec spec, long leaseId, RevisionAndTime at, ChangeReason reason) {
         return new Instance(
                 spec, leaseId, at.revision(), at.revision(), at.timeMillis(), at.timeMillis(), reason, 0, NOT_EXPIRED);
     }
@@ -59,32 +59,32 @@ public record Instance(
     }
 
     /** Returns a copy with the given spec. */
-    public Instance updated(InstanceSpec newSpec, ChangeStamp at) {
+    public Instance updated(InstanceSpec newSpec, RevisionAndTime at) {
         return changed(newSpec, at, ChangeReason.UPDATED, expiryCount, expiredAtMillis);
     }
 
     /** Returns a copy that is marked as expired. */
-    public Instance expired(ChangeStamp at) {
+    public Instance expired(RevisionAndTime at) {
         return changed(spec, at, ChangeReason.LAPSED, expiryCount + 1, at.timeMillis());
     }
 
     /** Returns a copy of this expired instance with its removal delay restarted, for use when self-preservation ends. */
-    public Instance preservationEnded(ChangeStamp at) {
+    public Instance preservationEnded(RevisionAndTime at) {
         return changed(spec, at, ChangeReason.HELD, expiryCount, at.timeMillis());
     }
 
     /** Returns a copy that is no longer marked as expired. */
-    public Instance recovered(ChangeStamp at) {
+    public Instance recovered(RevisionAndTime at) {
         return changed(spec, at, ChangeReason.RECOVERED, expiryCount, NOT_EXPIRED);
     }
 
     /** Returns a copy with a new modified revision, to record a change of its status override or of self-preservation. */
-    public Instance touched(ChangeStamp at, ChangeReason why) {
+    public Instance touched(RevisionAndTime at, ChangeReason why) {
         return changed(spec, at, why, expiryCount, expiredAtMillis);
     }
 
     private Instance changed(
-            InstanceSpec newSpec, ChangeStamp at, ChangeReason why, int newExpiryCount, long newExpiredAtMillis) {
+            InstanceSpec newSpec, RevisionAndTime at, ChangeReason why, int newExpiryCount, long newExpiredAtMillis) {
         return new Instance(
                 newSpec,
                 leaseId,

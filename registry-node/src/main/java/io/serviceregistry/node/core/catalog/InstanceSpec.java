@@ -23,11 +23,11 @@ public record InstanceSpec(
         List<String> tags,
         String zone,
         int weight,
-        DeclaredStatus status,
+        DeclaredInstanceStatus status,
         List<HealthCheck> checks,
         long ttlMillis,
         long removeAfterMillis,
-        InstanceOrigin origin)
+        ProtocolSpecificData origin)
         implements Fingerprint.Part {
     public static final long NO_TTL = Lease.NO_TTL;
     public static final long NEVER_REMOVE = -1;
@@ -78,7 +78,7 @@ public record InstanceSpec(
                 return FeatureLevel.PROBES;
             }
         }
-        return origin.equals(InstanceOrigin.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES;
+        return origin.equals(ProtocolSpecificData.NONE) ? FeatureLevel.FIRST : FeatureLevel.PROBES;
     }
 
     /** Returns the total length of the strings in this spec, apart from its key and its checks. Used to estimate its size. */
@@ -101,7 +101,7 @@ public record InstanceSpec(
         return checks.stream().filter(check -> check.name().equals(name)).findFirst();
     }
 
-    public InstanceSpec withStatus(DeclaredStatus newStatus) {
+    public InstanceSpec withStatus(DeclaredInstanceStatus newStatus) {
         return toBuilder().status(newStatus).build();
     }
 
@@ -130,7 +130,7 @@ public record InstanceSpec(
                 .addAll(checks, checks.size())
                 .add(ttlMillis)
                 .add(removeAfterMillis);
-        if (!origin.equals(InstanceOrigin.NONE)) {
+        if (!origin.equals(ProtocolSpecificData.NONE)) {
             fingerprint.add(-1).add(origin);
         }
     }
@@ -146,11 +146,11 @@ public record InstanceSpec(
         private List<String> tags = List.of();
         private String zone = "";
         private int weight = DEFAULT_WEIGHT;
-        private DeclaredStatus status = DeclaredStatus.UP;
+        private DeclaredInstanceStatus status = DeclaredInstanceStatus.UP;
         private List<HealthCheck> checks = List.of();
         private long ttlMillis = NO_TTL;
         private long removeAfterMillis = NEVER_REMOVE;
-        private InstanceOrigin origin = InstanceOrigin.NONE;
+        private ProtocolSpecificData origin = ProtocolSpecificData.NONE;
 
         private Builder(InstanceKey key) {
             this.key = key;
@@ -198,7 +198,7 @@ public record InstanceSpec(
             return this;
         }
 
-        public Builder status(DeclaredStatus value) {
+        public Builder status(DeclaredInstanceStatus value) {
             status = value;
             return this;
         }
@@ -218,7 +218,7 @@ public record InstanceSpec(
             return this;
         }
 
-        public Builder origin(InstanceOrigin value) {
+        public Builder origin(ProtocolSpecificData value) {
             origin = value;
             return this;
         }

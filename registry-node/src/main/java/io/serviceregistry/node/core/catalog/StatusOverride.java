@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param expiresAtMillis the expiry in registry time, or {@link #NEVER}
  */
 public record StatusOverride(
-        OverrideScope scope, DeclaredStatus status, String reason, String owner, long expiresAtMillis)
+        OverrideScope scope, DeclaredInstanceStatus status, String reason, String owner, long expiresAtMillis)
         implements Fingerprint.Part {
     public static final long NEVER = 0;
 

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.core.kernel;
 
-import io.serviceregistry.node.core.common.ChangeStamp;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.RevisionAndTime;
 
 /** The replicated values that all domains read: log position, registry time, revision, settings and feature level. The kernel advances them. */
 public final class ApplyContext {
@@ -67,8 +67,8 @@ public final class ApplyContext {
     }
 
     /** Returns the revision and time of the changes that the current command makes. */
-    public ChangeStamp stamp() {
-        return new ChangeStamp(revision + 1, timeMillis);
+    public RevisionAndTime stamp() {
+        return new RevisionAndTime(revision + 1, timeMillis);
     }
 
     public void adopt(ClusterSettings newSettings) {

@@ -20,13 +20,13 @@ public final class IdempotencyTable {
     private static final int CLIENT = 8;
     private static final int REQUEST = 9;
 
-    private final FingerprintedMap<String, ClientSession> clients;
+    private final FingerprintedMap<String, DeduplicationSession> clients;
     private final FingerprintedMap<CompletedRequest.Key, CompletedRequest> requests;
-    private final NavigableSet<ClientSession> byCleanupTime = new TreeSet<>(
-            Comparator.comparingLong(ClientSession::cleanupAtMillis).thenComparing(ClientSession::id));
+    private final NavigableSet<DeduplicationSession> byCleanupTime = new TreeSet<>(
+            Comparator.comparingLong(DeduplicationSession::cleanupAtMillis).thenComparing(DeduplicationSession::id));
 
     public IdempotencyTable(
-            TreePMap<String, ClientSession> clients, TreePMap<CompletedRequest.Key, CompletedRequest> requests) {
+            TreePMap<String, DeduplicationSession> clients, TreePMap<CompletedRequest.Key, CompletedRequest> requests) {
         this.clients = new FingerprintedMap<>(CLIENT, clients);
         this.requests = new FingerprintedMap<>(REQUEST, requests);
         byCleanupTime.addAll(clients.values());
@@ -40,7 +40,7 @@ public final class IdempotencyTable {
 
     /** Returns true if the client has acknowledged the response to this request. */
     boolean isAcknowledged(RequestId request) {
-        ClientSession client = clients.find(request.clientId());
+        DeduplicationSession client = clients.find(request.clientId());
         return client != null && request.sequence() < client.lowestPending();
     }
 
@@ -49,11 +49,11 @@ public final class IdempotencyTable {
      * of an acknowledged request may still arrive, and only the session identifies it as a duplicate.
      */
     void evictAcknowledged(RequestId request, long nowMillis, long windowMillis) {
-        ClientSession client = clients.find(request.clientId());
+        DeduplicationSession client = clients.find(request.clientId());
         if (client == null || request.lowestPending() <= client.lowestPending()) {
             return;
         }
-        put(new ClientSession(client.id(), request.lowestPending(), nowMillis + windowMillis));
+        put(new DeduplicationSession(client.id(), request.lowestPending(), nowMillis + windowMillis));
         evictWhile(client.id(), stored -> stored.key().sequence() < request.lowestPending());
     }
 
@@ -67,7 +67,7 @@ public final class IdempotencyTable {
     void store(RequestId request, long fingerprint, CommandResult result, long windowMillis) {
         if (clients.find(request.clientId()) == null) {
             long cleanupAtMillis = result.position().timeMillis() + windowMillis;
-            put(new ClientSession(request.clientId(), request.lowestPending(), cleanupAtMillis));
+            put(new DeduplicationSession(request.clientId(), request.lowestPending(), cleanupAtMillis));
         }
         requests.put(key(request), new CompletedRequest(key(request), fingerprint, result));
     }
@@ -79,7 +79,7 @@ public final class IdempotencyTable {
         }
     }
 
-    public TreePMap<String, ClientSession> clients() {
+    public TreePMap<String, DeduplicationSession> clients() {
         return clients.map();
     }
 
@@ -92,18 +92,18 @@ public final class IdempotencyTable {
     }
 
     /** Discards a client's old outcomes, stopping at the first recent one, because requests are almost always applied in sequence order. */
-    private void cleanUp(ClientSession client, long nowMillis, long windowMillis) {
+    private void cleanUp(DeduplicationSession client, long nowMillis, long windowMillis) {
         evictWhile(client.id(), stored -> stored.result().position().timeMillis() + windowMillis <= nowMillis);
         if (first(client.id()) == null) {
             clients.remove(client.id());
             byCleanupTime.remove(client);
         } else {
-            put(new ClientSession(client.id(), client.lowestPending(), nowMillis + windowMillis));
+            put(new DeduplicationSession(client.id(), client.lowestPending(), nowMillis + windowMillis));
         }
     }
 
-    private void put(ClientSession client) {
-        ClientSession previous = clients.find(client.id());
+    private void put(DeduplicationSession client) {
+        DeduplicationSession previous = clients.find(client.id());
         if (previous != null) {
             byCleanupTime.remove(previous);
         }

@@ -13,7 +13,7 @@ import java.util.List;
  *
  * @param proposerTerm the proposing leader's term; the command is ignored in a log entry of another term
  */
-public record ExpireLeases(long proposerTerm, List<LeaseRef> leases) implements Command {
+public record ExpireLeases(long proposerTerm, List<LeaseExpiryCandidate> leases) implements Command {
     public static final int MAX_LEASES = 1_000; // keeps one command far below the 1 MB entry limit
 
     public ExpireLeases {

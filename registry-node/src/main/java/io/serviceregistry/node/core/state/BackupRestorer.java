@@ -7,15 +7,15 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.kernel.ClientSession;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.lease.Lease;
 import java.util.Map;
@@ -80,7 +80,7 @@ public final class BackupRestorer {
                 mapped(backup.expiries(), this::restored),
                 mapped(
                         backup.preserved(),
-                        preserved -> new PreservedService(
+                        preserved -> new SelfPreservationPeriod(
                                 preserved.service(), shifted(preserved.untilMillis()), preserved.minLive())),
                 mapped(backup.clients(), this::restored),
                 mapped(backup.requests(), this::restored),
@@ -162,8 +162,8 @@ public final class BackupRestorer {
                         grant.tokenHash());
     }
 
-    private RecentExpiry restored(RecentExpiry expiry) {
-        return new RecentExpiry(
+    private RecentLeaseExpiry restored(RecentLeaseExpiry expiry) {
+        return new RecentLeaseExpiry(
                 expiry.leaseId(),
                 expiry.service(),
                 shifted(expiry.countsUntilMillis()),
@@ -171,8 +171,8 @@ public final class BackupRestorer {
                 expiry.zone());
     }
 
-    private ClientSession restored(ClientSession client) {
-        return new ClientSession(client.id(), client.lowestPending(), shifted(client.cleanupAtMillis()));
+    private DeduplicationSession restored(DeduplicationSession client) {
+        return new DeduplicationSession(client.id(), client.lowestPending(), shifted(client.cleanupAtMillis()));
     }
 
     private CompletedRequest restored(CompletedRequest request) {

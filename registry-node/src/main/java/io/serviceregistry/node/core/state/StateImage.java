@@ -1,18 +1,18 @@
 package io.serviceregistry.node.core.state;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.kernel.ClientSession;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
@@ -32,13 +32,13 @@ public record StateImage(
         PersistentIdMap<Lease> leases,
         TreePMap<Long, ReplacedLease> replacedLeases,
         TreePMap<OverrideScope, StatusOverride> overrides,
-        TreePMap<Long, RecentExpiry> expiries,
-        TreePMap<ServiceKey, PreservedService> preserved,
-        TreePMap<String, ClientSession> clients,
+        TreePMap<Long, RecentLeaseExpiry> expiries,
+        TreePMap<ServiceKey, SelfPreservationPeriod> preserved,
+        TreePMap<String, DeduplicationSession> clients,
         TreePMap<CompletedRequest.Key, CompletedRequest> requests,
         DigestComparison comparison,
         AccessPolicy access,
-        TreePMap<Long, HistoryRecord> history,
+        TreePMap<Long, ChangeHistoryRecord> history,
         long digest) {
     /**
      * The single-valued fields of the replicated state.

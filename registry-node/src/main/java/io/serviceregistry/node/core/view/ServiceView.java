@@ -4,7 +4,7 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ public final class ServiceView {
     private final TreePMap<OverrideScope, StatusOverride> overrides;
     private final boolean preserved;
     /** The recorded lease expiries. Empty unless the service is in self-preservation, because they have no effect on reads otherwise. */
-    private final TreePMap<Long, RecentExpiry> expiries;
+    private final TreePMap<Long, RecentLeaseExpiry> expiries;
 
     ServiceView(StateImage image, Service service) {
         this.service = service;

@@ -22,45 +22,45 @@ public final class AddressBook {
     static final int MAX_ENTRIES = 64;
 
     private final String self;
-    private final AddressStore store;
-    private volatile SortedMap<String, AddressEntry> entries;
+    private final AddressBookStore store;
+    private volatile SortedMap<String, AddressBookEntry> entries;
 
     /** Creates the address book of a node, with the entries loaded from the store. */
-    public AddressBook(String self, AddressStore store) {
+    public AddressBook(String self, AddressBookStore store) {
         this.self = self;
         this.store = store;
-        SortedMap<String, AddressEntry> stored = new TreeMap<>();
+        SortedMap<String, AddressBookEntry> stored = new TreeMap<>();
         store.load().forEach(entry -> stored.put(entry.nodeId(), entry));
         this.entries = Collections.unmodifiableSortedMap(stored);
     }
 
     /** Returns all entries by node id. Returns the same map instance until an entry changes. */
-    public SortedMap<String, AddressEntry> entries() {
+    public SortedMap<String, AddressBookEntry> entries() {
         return entries;
     }
 
     /** Returns the addresses of a node, or empty if none were announced. */
     public Optional<NodeAddresses> find(String nodeId) {
-        return Optional.ofNullable(entries.get(nodeId)).map(AddressEntry::addresses);
+        return Optional.ofNullable(entries.get(nodeId)).map(AddressBookEntry::addresses);
     }
 
     /** Sets the addresses of this node, or of a node that an operator adds, superseding all earlier entries for it. */
     public synchronized void announce(String nodeId, NodeAddresses addresses) {
-        AddressEntry former = entries.get(nodeId);
+        AddressBookEntry former = entries.get(nodeId);
         if (former == null || !former.addresses().equals(addresses)) {
-            put(new AddressEntry(nodeId, former == null ? 1 : former.generation() + 1, addresses));
+            put(new AddressBookEntry(nodeId, former == null ? 1 : former.generation() + 1, addresses));
         }
     }
 
     /** Merges the entries received from another node, and returns true if any entry changed. */
-    public synchronized boolean merge(Collection<AddressEntry> received) {
-        SortedMap<String, AddressEntry> before = entries;
+    public synchronized boolean merge(Collection<AddressBookEntry> received) {
+        SortedMap<String, AddressBookEntry> before = entries;
         received.forEach(entry -> findUpdate(entry).ifPresent(this::put));
         return entries != before;
     }
 
-    private Optional<AddressEntry> findUpdate(AddressEntry received) {
-        AddressEntry known = entries.get(received.nodeId());
+    private Optional<AddressBookEntry> findUpdate(AddressBookEntry received) {
+        AddressBookEntry known = entries.get(received.nodeId());
         if (known == null) {
             return entries.size() < MAX_ENTRIES ? Optional.of(received) : Optional.empty();
         }
@@ -71,17 +71,17 @@ public final class AddressBook {
     }
 
     /** Returns this node's entry with a corrected generation if a received entry has wrong addresses for it, or a higher generation. */
-    private static Optional<AddressEntry> refute(AddressEntry own, AddressEntry received) {
+    private static Optional<AddressBookEntry> refute(AddressBookEntry own, AddressBookEntry received) {
         if (received.generation() < own.generation() || received.equals(own)) {
             return Optional.empty();
         }
         boolean isCorrect = received.addresses().equals(own.addresses());
         return Optional.of(
-                new AddressEntry(own.nodeId(), received.generation() + (isCorrect ? 0 : 1), own.addresses()));
+                new AddressBookEntry(own.nodeId(), received.generation() + (isCorrect ? 0 : 1), own.addresses()));
     }
 
-    private void put(AddressEntry entry) {
-        SortedMap<String, AddressEntry> next = new TreeMap<>(entries);
+    private void put(AddressBookEntry entry) {
+        SortedMap<String, AddressBookEntry> next = new TreeMap<>(entries);
         next.put(entry.nodeId(), entry);
         entries = Collections.unmodifiableSortedMap(next);
         store.save(next.values());

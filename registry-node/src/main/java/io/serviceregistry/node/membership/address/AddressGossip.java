@@ -27,7 +27,7 @@ public final class AddressGossip implements Runnable, AutoCloseable {
     /** Number of rounds after which unchanged entries are sent to an address again. A node that moves announces that itself. */
     static final int RESEND_ROUNDS = 10;
 
-    private record Delivery(Map<String, AddressEntry> entries, long round) {}
+    private record Delivery(Map<String, AddressBookEntry> entries, long round) {}
 
     private final String nodeId;
     private final List<ClusterTopology> sources;
@@ -84,20 +84,20 @@ public final class AddressGossip implements Runnable, AutoCloseable {
     }
 
     /** Merges the address entries that another node sent, and returns this node's entries. */
-    public Collection<AddressEntry> onRequest(Collection<AddressEntry> received) {
+    public Collection<AddressBookEntry> onRequest(Collection<AddressBookEntry> received) {
         receive(received);
         return book.entries().values();
     }
 
-    private void receive(Collection<AddressEntry> received) {
-        Map<String, AddressEntry> before = book.entries();
+    private void receive(Collection<AddressBookEntry> received) {
+        Map<String, AddressBookEntry> before = book.entries();
         if (book.merge(received)) {
             onChange.run();
             book.entries().forEach((node, entry) -> logChange(before.get(node), entry));
         }
     }
 
-    private static void logChange(@Nullable AddressEntry before, AddressEntry now) {
+    private static void logChange(@Nullable AddressBookEntry before, AddressBookEntry now) {
         if (before != null && !before.addresses().equals(now.addresses())) {
             LOG.info("Node {} changed its addresses: {}", now.nodeId(), now.addresses());
         }

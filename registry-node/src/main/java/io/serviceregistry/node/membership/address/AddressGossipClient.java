@@ -17,8 +17,8 @@ public interface AddressGossipClient extends AutoCloseable {
      *
      * @return the entries of that node; completes exceptionally if no node of this cluster responds in time
      */
-    CompletableFuture<List<AddressEntry>> exchange(
-            HostPort address, Collection<AddressEntry> entries, Duration timeout);
+    CompletableFuture<List<AddressBookEntry>> exchange(
+            HostPort address, Collection<AddressBookEntry> entries, Duration timeout);
 
     @Override
     void close();

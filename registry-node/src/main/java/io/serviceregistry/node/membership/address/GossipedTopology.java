@@ -22,7 +22,7 @@ public final class GossipedTopology implements ClusterTopology {
     }
 
     private record Cached(
-            List<ClusterMember> members, Map<String, AddressEntry> entries, List<ClusterMember> located) {}
+            List<ClusterMember> members, Map<String, AddressBookEntry> entries, List<ClusterMember> located) {}
 
     @Override
     public String id() {
@@ -37,7 +37,7 @@ public final class GossipedTopology implements ClusterTopology {
     @Override
     public List<ClusterMember> members() {
         List<ClusterMember> members = delegate.members();
-        Map<String, AddressEntry> entries = book.entries();
+        Map<String, AddressBookEntry> entries = book.entries();
         Cached last = cached;
         if (last.members() != members || last.entries() != entries) {
             last = locate(members, entries);
@@ -46,15 +46,15 @@ public final class GossipedTopology implements ClusterTopology {
         return last.located();
     }
 
-    private static Cached locate(List<ClusterMember> members, Map<String, AddressEntry> entries) {
+    private static Cached locate(List<ClusterMember> members, Map<String, AddressBookEntry> entries) {
         return new Cached(
                 members,
                 entries,
                 members.stream().map(member -> locate(member, entries)).toList());
     }
 
-    private static ClusterMember locate(ClusterMember member, Map<String, AddressEntry> entries) {
-        AddressEntry entry = entries.get(member.id());
+    private static ClusterMember locate(ClusterMember member, Map<String, AddressBookEntry> entries) {
+        AddressBookEntry entry = entries.get(member.id());
         return entry == null ? member : new ClusterMember(member.id(), entry.addresses());
     }
 }

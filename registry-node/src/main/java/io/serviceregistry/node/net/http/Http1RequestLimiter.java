@@ -9,7 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.serviceregistry.node.net.limits.ConnectionSlot;
 import io.serviceregistry.node.net.limits.PortLimitKind;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
-import io.serviceregistry.node.net.listener.RequestFragments;
+import io.serviceregistry.node.net.listener.RequestBufferEstimator;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +46,7 @@ public final class Http1RequestLimiter extends ChannelInboundHandlerAdapter {
         if (message instanceof LastHttpContent) {
             reset();
         } else if (message instanceof HttpContent part) {
-            int cost = RequestFragments.costOf(part.content().readableBytes());
+            int cost = RequestBufferEstimator.costOf(part.content().readableBytes());
             bodyBytes += cost;
             if (!slot.reserve(cost)) {
                 var unused = ctx.close();

@@ -26,7 +26,7 @@ public final class ConnectionQuota {
     private final String name;
     private final boolean forNodes;
     private final PortLimits limits;
-    private final ConnectionRejections rejections;
+    private final ConnectionRejectionCounter rejections;
     private final AtomicLong requestBytes = new AtomicLong();
     private final SlotsByAddress waiting = new SlotsByAddress();
     private final SlotsByAddress served = new SlotsByAddress();
@@ -37,7 +37,7 @@ public final class ConnectionQuota {
         this.name = name;
         this.forNodes = forNodes;
         this.limits = limits;
-        this.rejections = new ConnectionRejections(name, clock);
+        this.rejections = new ConnectionRejectionCounter(name, clock);
     }
 
     public String name() {
@@ -48,7 +48,7 @@ public final class ConnectionQuota {
         return limits;
     }
 
-    public ConnectionRejections rejections() {
+    public ConnectionRejectionCounter rejections() {
         return rejections;
     }
 

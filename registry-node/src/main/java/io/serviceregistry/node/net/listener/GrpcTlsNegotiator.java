@@ -31,7 +31,10 @@ public final class GrpcTlsNegotiator implements ProtocolNegotiator {
 
     /** Returns a gRPC server builder for the listener. {@code wrapper} may wrap the TLS negotiator to install its own handlers first. */
     public static NettyServerBuilder server(
-            GrpcTransport port, PortListener listener, SslContext context, UnaryOperator<ProtocolNegotiator> wrapper) {
+            GrpcTransport port,
+            ListenerSettings listener,
+            SslContext context,
+            UnaryOperator<ProtocolNegotiator> wrapper) {
         NodeTls tls = listener.tls();
         ProtocolNegotiator negotiator = wrapper.apply(new GrpcTlsNegotiator(tls, context));
         NettyServerBuilder server = port.configure(NettyServerBuilder.forAddress(listener.address()), listener.quota())

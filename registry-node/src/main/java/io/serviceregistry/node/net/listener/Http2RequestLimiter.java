@@ -52,7 +52,7 @@ public final class Http2RequestLimiter extends Http2FrameListenerDecorator {
         @Nullable
         GrpcMessageTracker messages;
 
-        final RequestFragments fragments = new RequestFragments();
+        final RequestBufferEstimator fragments = new RequestBufferEstimator();
         long headerBytes;
 
         /** Bytes received of the incomplete message or request body. */

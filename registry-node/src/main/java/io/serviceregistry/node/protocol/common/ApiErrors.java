@@ -12,8 +12,8 @@ import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.RevisionInFutureException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
-import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.auth.RateLimitExceededException;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.command.RejectionReason;
@@ -138,7 +138,7 @@ public final class ApiErrors {
     }
 
     /** Returns error metadata that identifies the state that was read, like the header of a successful response. */
-    private static Map<String, String> metadata(ReadView from) {
+    private static Map<String, String> metadata(AuthorizedReadView from) {
         Map<String, String> metadata = new LinkedHashMap<>();
         metadata.put("revision", Long.toString(from.state().revision()));
         metadata.put("log_index", Long.toString(from.state().logIndex()));

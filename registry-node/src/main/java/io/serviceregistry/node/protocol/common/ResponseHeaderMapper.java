@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.common;
 
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -28,7 +28,7 @@ public record ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consen
     }
 
     /** Returns the response header for a read, including the age of the data if it is known. */
-    public ResponseHeader of(ReadView from) {
+    public ResponseHeader of(AuthorizedReadView from) {
         ResponseHeader.Builder header = withState(localHeader(), from.state());
         from.ageMillis().ifPresent(header::setAgeMillis);
         if (from.isAgeUnknown()) {

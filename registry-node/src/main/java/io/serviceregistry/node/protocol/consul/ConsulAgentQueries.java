@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
@@ -85,7 +85,7 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
     }
 
     private CompletableFuture<HttpResponse> respondByField(
-            ConsulRequest call, String field, Function<AuthorizedCatalog, Stream<ObjectNode>> rows) {
+            ConsulRequest call, String field, Function<AuthorizedConsulCatalog, Stream<ObjectNode>> rows) {
         return respond(
                 call,
                 authorized -> ConsulResponses.json(
@@ -93,8 +93,8 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
     }
 
     private CompletableFuture<HttpResponse> respond(
-            ConsulRequest call, Function<AuthorizedCatalog, HttpResponse> responder) {
-        return catalogs.read(call.caller(), ReadParameters.LINEARIZABLE, RequiredPermission.ANY_GRANT)
+            ConsulRequest call, Function<AuthorizedConsulCatalog, HttpResponse> responder) {
+        return catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, RequiredPermission.ANY_GRANT)
                 .thenCompose(authorized -> responses.single(
                         call,
                         new BlockingQueryTopic(
@@ -104,7 +104,7 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
                         () -> responder.apply(authorized)));
     }
 
-    private ObjectNode health(AuthorizedCatalog authorized, ConsulInstance listing) {
+    private ObjectNode health(AuthorizedConsulCatalog authorized, ConsulInstance listing) {
         return jsonBuilder
                 .health(authorized.catalog(), listing)
                 .put("AggregatedStatus", aggregate(List.of(listing)))
@@ -137,13 +137,13 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
                         .orElseThrow());
     }
 
-    private static Stream<ConsulInstance> servicesOfNode(ConsulRequest call, AuthorizedCatalog authorized) {
+    private static Stream<ConsulInstance> servicesOfNode(ConsulRequest call, AuthorizedConsulCatalog authorized) {
         return authorized
                 .visibleToAgent(authorized.catalog().ofNode(call.node().name()))
                 .sorted(ConsulNodeOwnership.BY_TRUST);
     }
 
-    private static ConsulInstance requireService(ConsulRequest call, AuthorizedCatalog authorized) {
+    private static ConsulInstance requireService(ConsulRequest call, AuthorizedConsulCatalog authorized) {
         return authorized
                 .visibleToAgent(authorized.catalog().withId(call.node().name(), call.name()))
                 .max(ConsulNodeOwnership.BY_TRUST)

@@ -12,11 +12,11 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
-import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
@@ -64,7 +64,7 @@ record ConsulBlockingQueries(
     CompletableFuture<HttpResponse> respond(
             ConsulRequest call,
             BlockingQueryTopic topic,
-            Function<AuthorizedCatalog, Object> query,
+            Function<AuthorizedConsulCatalog, Object> query,
             RequiredPermission... needs) {
         return await(call, topic, needs)
                 .thenCompose(authorized -> responses
@@ -75,7 +75,7 @@ record ConsulBlockingQueries(
                                 topic.unchangedSince(authorized.catalog()),
                                 topic.estimateInstances(authorized.catalog()),
                                 () -> {
-                                    AuthorizedCatalog newest = catalogs.newest(authorized);
+                                    AuthorizedConsulCatalog newest = catalogs.newest(authorized);
                                     return new SharedResponseCache.Content(
                                             topic.index(newest.catalog()),
                                             ResponseHeaders.of(HttpStatus.OK),
@@ -91,7 +91,7 @@ record ConsulBlockingQueries(
     CompletableFuture<HttpResponse> respondUnshared(
             ConsulRequest call,
             BlockingQueryTopic topic,
-            Function<AuthorizedCatalog, Object> query,
+            Function<AuthorizedConsulCatalog, Object> query,
             RequiredPermission need) {
         return await(call, topic, need)
                 .thenCompose(authorized -> responses
@@ -106,7 +106,7 @@ record ConsulBlockingQueries(
     }
 
     /** Returns the result, or throws if it is empty and comes from a view of unknown staleness. */
-    private static Object requireReliable(AuthorizedCatalog authorized, Object result) {
+    private static Object requireReliable(AuthorizedConsulCatalog authorized, Object result) {
         if (!authorized.readView().isAgeUnknown()) {
             return result;
         }
@@ -125,7 +125,7 @@ record ConsulBlockingQueries(
     }
 
     /** Returns the catalog from which to respond. If the request has an {@code index}, first waits for a change or the timeout. */
-    CompletableFuture<AuthorizedCatalog> await(
+    CompletableFuture<AuthorizedConsulCatalog> await(
             ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
         if (call.has("stale") && call.has("consistent")) {
             throw ConsulApiException.invalid("Cannot specify ?stale with ?consistent, conflicting semantics.");
@@ -135,7 +135,7 @@ record ConsulBlockingQueries(
         return read(call, topic, needs)
                 .thenCompose(authorized ->
                         BlockingQueryTopic.fromHeader(requestedIndex, authorized) > topic.index(authorized.catalog())
-                                ? catalogs.read(call.caller(), ReadParameters.LINEARIZABLE, needs)
+                                ? catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, needs)
                                 : completedFuture(authorized))
                 .thenCompose(authorized -> {
                     long index = BlockingQueryTopic.fromHeader(requestedIndex, authorized);
@@ -153,7 +153,11 @@ record ConsulBlockingQueries(
     }
 
     ResponseHeadersBuilder headers(
-            HttpStatus status, ConsulRequest call, BlockingQueryTopic topic, AuthorizedCatalog authorized, long index) {
+            HttpStatus status,
+            ConsulRequest call,
+            BlockingQueryTopic topic,
+            AuthorizedConsulCatalog authorized,
+            long index) {
         String confirmed = call.has("consistent") ? "consistent" : "leader";
         ResponseHeadersBuilder headers = ResponseHeaders.builder(status)
                 .addLong(
@@ -180,14 +184,14 @@ record ConsulBlockingQueries(
     }
 
     private ResponseHeaders jsonHeaders(
-            ConsulRequest call, BlockingQueryTopic topic, AuthorizedCatalog authorized, long builtAtIndex) {
+            ConsulRequest call, BlockingQueryTopic topic, AuthorizedConsulCatalog authorized, long builtAtIndex) {
         long index = Math.max(builtAtIndex, topic.index(authorized.catalog()));
         return headers(HttpStatus.OK, call, topic, authorized, index)
                 .contentType(MediaType.JSON)
                 .build();
     }
 
-    private CompletableFuture<AuthorizedCatalog> read(
+    private CompletableFuture<AuthorizedConsulCatalog> read(
             ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
         ApiCaller caller = call.caller();
         // Spring's health indicator lists the service names, and reports a healthy application as unhealthy on an
@@ -196,18 +200,18 @@ record ConsulBlockingQueries(
         if (call.has("stale")
                 || topic.equals(BlockingQueryTopic.NOTHING)
                 || (allowStale && !hasLeader.getAsBoolean())) {
-            return catalogs.read(caller, ReadParameters.LOCAL, needs);
+            return catalogs.read(caller, ReadConsistencyParameters.LOCAL, needs);
         }
         if (!allowStale) {
-            return catalogs.read(caller, ReadParameters.LINEARIZABLE, needs);
+            return catalogs.read(caller, ReadConsistencyParameters.LINEARIZABLE, needs);
         }
         return catalogs.read(
                         new ApiCaller(caller.address(), NAMES_READ_TIMEOUT, caller.credentials()),
-                        ReadParameters.LINEARIZABLE,
+                        ReadConsistencyParameters.LINEARIZABLE,
                         needs)
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                         ? failedFuture(failure)
-                        : catalogs.read(caller, ReadParameters.LOCAL, needs));
+                        : catalogs.read(caller, ReadConsistencyParameters.LOCAL, needs));
     }
 
     private static long index(String text) {
@@ -221,7 +225,7 @@ record ConsulBlockingQueries(
     }
 
     /** Returns the key under which a response is shared. It is encoded as JSON, so that its parts cannot be confused. */
-    private String cacheKey(ConsulRequest call, AuthorizedCatalog authorized) {
+    private String cacheKey(ConsulRequest call, AuthorizedConsulCatalog authorized) {
         return new String(
                 ConsulResponses.bytes(List.of(
                         catalogs.generation(),

@@ -15,7 +15,7 @@ import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.Row;
 import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.RowType;
-import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
@@ -84,7 +84,7 @@ public record ConsulCatalogQueries(
      * because Spring reads its maintenance status from this endpoint.
      */
     CompletableFuture<HttpResponse> checks(ConsulRequest call) {
-        Function<AuthorizedCatalog, Object> own = authorized -> serviceChecks(authorized
+        Function<AuthorizedConsulCatalog, Object> own = authorized -> serviceChecks(authorized
                         .catalog()
                         .ofNode(call.node().name())
                         .filter(listing -> listing.name().equals(call.name())))
@@ -179,7 +179,7 @@ public record ConsulCatalogQueries(
      * node appears only once.
      */
     private Stream<Row> rows(
-            ConsulRequest call, AuthorizedCatalog authorized, Stream<InstanceView> instances, RowType shape) {
+            ConsulRequest call, AuthorizedConsulCatalog authorized, Stream<InstanceView> instances, RowType shape) {
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
         Set<String> inMaintenance = new HashSet<>();
         return instances
@@ -202,7 +202,7 @@ public record ConsulCatalogQueries(
     }
 
     private CompletableFuture<HttpResponse> list(
-            ConsulRequest call, BlockingQueryTopic topic, Function<AuthorizedCatalog, Object> query) {
+            ConsulRequest call, BlockingQueryTopic topic, Function<AuthorizedConsulCatalog, Object> query) {
         return queries.respond(
                 call, topic, query, RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)));
     }
@@ -220,7 +220,7 @@ public record ConsulCatalogQueries(
                         : AccessScope.anyServiceIn(namespace));
     }
 
-    private static Map<String, Set<String>> names(AuthorizedCatalog authorized) {
+    private static Map<String, Set<String>> names(AuthorizedConsulCatalog authorized) {
         Map<String, Set<String>> names = new TreeMap<>(Map.of(CONSUL_SERVICE, Set.of()));
         authorized
                 .catalog()
@@ -237,7 +237,7 @@ public record ConsulCatalogQueries(
     }
 
     private static Stream<ConsulInstance> selected(
-            ConsulRequest call, AuthorizedCatalog authorized, Stream<ConsulInstance> listings) {
+            ConsulRequest call, AuthorizedConsulCatalog authorized, Stream<ConsulInstance> listings) {
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
         return authorized
                 .discoverable(listings)

@@ -8,7 +8,7 @@ import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
-import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
@@ -65,7 +65,7 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
      * Returns the instance that a check belongs to. An instance that the bridge copied is reported as unknown, so that its client registers
      * it with the registry.
      */
-    private static ConsulInstance find(AuthorizedCatalog authorized, String node, String checkId) {
+    private static ConsulInstance find(AuthorizedConsulCatalog authorized, String node, String checkId) {
         return authorized
                 .findByCheck(node, checkId)
                 .or(() -> checkId.startsWith(SERVICE_CHECK_PREFIX)
@@ -79,7 +79,7 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
 
     private CompletableFuture<?> report(
             ConsulRequest call,
-            AuthorizedCatalog authorized,
+            AuthorizedConsulCatalog authorized,
             ConsulInstance listing,
             CheckStatus status,
             String output) {

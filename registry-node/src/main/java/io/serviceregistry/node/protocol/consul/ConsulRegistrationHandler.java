@@ -8,7 +8,7 @@ import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
-import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
@@ -136,7 +136,10 @@ public record ConsulRegistrationHandler(
     }
 
     private CompletableFuture<?> move(
-            ConsulRequest call, AuthorizedCatalog authorized, ConsulInstance listing, ConsulInstanceData.Node to) {
+            ConsulRequest call,
+            AuthorizedConsulCatalog authorized,
+            ConsulInstance listing,
+            ConsulInstanceData.Node to) {
         return put(call, authorized, ConsulRegistration.of(listing).withNode(to.asGuest(listing.isGuest())));
     }
 
@@ -162,7 +165,7 @@ public record ConsulRegistrationHandler(
         });
     }
 
-    static ConsulInstance requireService(AuthorizedCatalog authorized, String node, String id) {
+    static ConsulInstance requireService(AuthorizedConsulCatalog authorized, String node, String id) {
         return authorized.find(node, id).orElseThrow(() -> ConsulApiException.unknown("service", id));
     }
 
@@ -172,7 +175,7 @@ public record ConsulRegistrationHandler(
      */
     private CompletableFuture<?> register(
             ConsulRequest call,
-            AuthorizedCatalog authorized,
+            AuthorizedConsulCatalog authorized,
             ConsulRegistration given,
             Predicate<ConsulCheckDefinition> retain) {
         ConsulCatalog catalog = authorized.catalog();
@@ -205,7 +208,7 @@ public record ConsulRegistrationHandler(
      * Logs a warning if a registration replaced an instance on another host. Hosts that share a Consul node name overwrite each other's
      * services, and all of them receive status 200.
      */
-    private void warnIfHostChanged(ConsulRequest call, AuthorizedCatalog before, ConsulRegistration given) {
+    private void warnIfHostChanged(ConsulRequest call, AuthorizedConsulCatalog before, ConsulRegistration given) {
         before.writable(before.catalog()
                         .withId(given.node().name(), given.service().id()))
                 .filter(old -> old.isConsulRegistered() && !old.document().copied())
@@ -223,7 +226,7 @@ public record ConsulRegistrationHandler(
      * Returns the maintenance reason of a Consul node, or an empty string. Considers only instances that the caller may register, so that
      * other callers cannot put its service into maintenance.
      */
-    private static String nodeMaintenanceReason(String node, AuthorizedCatalog authorized) {
+    private static String nodeMaintenanceReason(String node, AuthorizedConsulCatalog authorized) {
         return authorized
                 .catalog()
                 .ofNode(node)
@@ -236,7 +239,7 @@ public record ConsulRegistrationHandler(
 
     private CompletableFuture<?> addChecks(
             ConsulRequest call,
-            AuthorizedCatalog authorized,
+            AuthorizedConsulCatalog authorized,
             ConsulInstance listing,
             List<ConsulCheckDefinition> checks) {
         ConsulRegistration current = ConsulRegistration.of(listing);
@@ -244,7 +247,7 @@ public record ConsulRegistrationHandler(
     }
 
     private CompletableFuture<?> removeCheck(
-            ConsulRequest call, AuthorizedCatalog authorized, ConsulInstance listing, String checkId) {
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulInstance listing, String checkId) {
         ConsulRegistration current = ConsulRegistration.of(listing);
         return put(
                 call,
@@ -256,7 +259,7 @@ public record ConsulRegistrationHandler(
 
     /** Writes a full registration. Check changes need one too, because they affect endpoints and the TTL, which an update cannot change. */
     private CompletableFuture<?> put(
-            ConsulRequest call, AuthorizedCatalog authorized, ConsulRegistration registration) {
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration registration) {
         ConsulCatalog catalog = authorized.catalog();
         for (ConsulCheckDefinition check : registration.checks()) {
             if (authorized

@@ -10,7 +10,7 @@ import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
 import io.serviceregistry.node.auth.RateLimitExceededException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
-import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
@@ -46,7 +46,7 @@ final class ConsulWriteRetrier {
         this.clock = clock;
     }
 
-    CompletableFuture<Void> write(ConsulRequest call, Function<AuthorizedCatalog, CompletableFuture<?>> write) {
+    CompletableFuture<Void> write(ConsulRequest call, Function<AuthorizedConsulCatalog, CompletableFuture<?>> write) {
         return ConditionalWrites.retryOnConflict(() -> catalogs.readForWrite(call.caller())
                 .thenCompose(authorized -> write.apply(authorized).thenRun(() -> {})));
     }
@@ -56,7 +56,7 @@ final class ConsulWriteRetrier {
      * registration, and would keep running unregistered.
      */
     CompletableFuture<Void> writeUntilAvailable(
-            ConsulRequest call, Function<AuthorizedCatalog, CompletableFuture<?>> write) {
+            ConsulRequest call, Function<AuthorizedConsulCatalog, CompletableFuture<?>> write) {
         long deadlineNanos = clock.monotonicNanos() + RETRY_TIMEOUT_NANOS;
         return write(call, write)
                 .exceptionallyCompose(failure -> isTransient(failure) && retrying.tryAcquire()
@@ -75,7 +75,7 @@ final class ConsulWriteRetrier {
     }
 
     private CompletableFuture<Void> retryAfterPause(
-            ConsulRequest call, Function<AuthorizedCatalog, CompletableFuture<?>> write, long deadlineNanos) {
+            ConsulRequest call, Function<AuthorizedConsulCatalog, CompletableFuture<?>> write, long deadlineNanos) {
         return call.pause(PAUSE_MILLIS)
                 .thenCompose(paused -> write(call, write))
                 .exceptionallyCompose(failure -> isTransient(failure) && clock.monotonicNanos() - deadlineNanos < 0

@@ -5,7 +5,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
@@ -47,7 +47,7 @@ record EmptyKvApi(ConsulCatalogCache catalogs, ConsulBlockingQueries queries, Ra
 
     @Override
     public CompletableFuture<HttpResponse> write(ConsulRequest call) {
-        return catalogs.read(call.caller(), ReadParameters.LOCAL, RequiredPermission.ANY_GRANT)
+        return catalogs.read(call.caller(), ReadConsistencyParameters.LOCAL, RequiredPermission.ANY_GRANT)
                 .thenApply(authorized -> {
                     warn(call, "was rejected");
                     throw ConsulApiException.invalid(

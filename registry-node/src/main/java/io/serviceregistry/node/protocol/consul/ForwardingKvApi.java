@@ -8,12 +8,12 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.QueryParamsBuilder;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ExternalHttpClient;
-import io.serviceregistry.node.protocol.consul.catalog.AuthorizedCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
@@ -115,12 +115,12 @@ final class ForwardingKvApi implements ConsulKvApi {
      * Authorizes a forwarded read, linearizably unless it is a stale read. If access control is not enforced, there are no permissions to
      * confirm, so reads are forwarded even without a quorum.
      */
-    private CompletableFuture<AuthorizedCatalog> authorizeRead(ConsulRequest call) {
+    private CompletableFuture<AuthorizedConsulCatalog> authorizeRead(ConsulRequest call) {
         RequiredPermission permission = permission(AccessVerb.DISCOVER, call);
-        return catalogs.read(call.caller(), ReadParameters.LOCAL, permission)
+        return catalogs.read(call.caller(), ReadConsistencyParameters.LOCAL, permission)
                 .thenCompose(authorized -> authorized.readView().permissions().unenforced() || call.has("stale")
                         ? completedFuture(authorized)
-                        : catalogs.read(call.caller(), ReadParameters.LINEARIZABLE, permission));
+                        : catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, permission));
     }
 
     private static RequiredPermission permission(AccessVerb verb, ConsulRequest call) {

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.dns;
 
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,7 +20,7 @@ final class CaseInsensitiveLookup {
     private CaseInsensitiveLookup() {}
 
     /** Returns the matching service among those that the caller may see. {@code wanted} must be in lower case. */
-    static Optional<ServiceKey> find(ReadView from, ServiceKey wanted) {
+    static Optional<ServiceKey> find(AuthorizedReadView from, ServiceKey wanted) {
         if (isVisible(from, wanted)) {
             return Optional.of(wanted);
         }
@@ -43,7 +43,7 @@ final class CaseInsensitiveLookup {
         return Optional.empty();
     }
 
-    private static boolean isVisible(ReadView from, ServiceKey key) {
+    private static boolean isVisible(AuthorizedReadView from, ServiceKey key) {
         return from.view().findService(key).isPresent() && from.permissions().canDiscover(key);
     }
 }

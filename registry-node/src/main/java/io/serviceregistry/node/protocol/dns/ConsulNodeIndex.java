@@ -1,13 +1,13 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.cluster.StateVersion;
-import io.serviceregistry.node.api.view.CatalogSource;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.feed.CatalogIndex;
+import io.serviceregistry.node.feed.DerivedCatalogIndex;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Executor;
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /** Indexes the instances of a namespace by the Consul node in their ids, which have the form {@code NODE/ID}. */
-final class ConsulNodeIndex extends CatalogIndex<ConsulNodeIndex.Nodes> {
+final class ConsulNodeIndex extends DerivedCatalogIndex<ConsulNodeIndex.Nodes> {
 
     /** The instances of each lower-case node name at one revision, ordered by lease id and so by age. */
     record Nodes(long revision, TreePMap<String, TreePMap<Long, InstanceKey>> instances) {}
 
     private final String namespace;
 
-    ConsulNodeIndex(CatalogSource catalog, String namespace, Executor executor) {
+    ConsulNodeIndex(CatalogReadSource catalog, String namespace, Executor executor) {
         super(subscriber -> catalog.subscribe(subscriber, executor));
         this.namespace = namespace;
     }

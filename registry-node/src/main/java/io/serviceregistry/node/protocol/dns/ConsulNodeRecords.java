@@ -1,12 +1,12 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.AliasPermissions;
-import io.serviceregistry.node.api.view.CatalogSource;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.BoundedCache;
-import io.serviceregistry.node.protocol.common.ConsulOrigin;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.SrvTarget;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.pcollections.TreePMap;
 
 /**
  * Resolves Consul node names, which come from instance ids of the form {@code NODE/ID}. A node that is named after an IP address resolves
- * to it. Otherwise it resolves to the node address of its oldest live instance with permission for the name (see {@link ConsulOrigin}), or,
+ * to it. Otherwise it resolves to the node address of its oldest live instance with permission for the name (see {@link ConsulOriginFields}), or,
  * if none was registered through the Consul API, to the host of the oldest other instance.
  *
  * <p>The catalog is not ordered by node, so an index supplies candidate instances, which are then read from the query's view. The index is
@@ -35,7 +35,7 @@ final class ConsulNodeRecords {
     private final BoundedCache<String, Optional<DnsRecordSet>> found =
             new BoundedCache<>(MAX_CACHED_NODES, (node, records) -> 1);
 
-    ConsulNodeRecords(CatalogSource catalog, String namespace, Executor thread, Executor background) {
+    ConsulNodeRecords(CatalogReadSource catalog, String namespace, Executor thread, Executor background) {
         this.namespace = namespace;
         this.thread = thread;
         this.index = new ConsulNodeIndex(catalog, namespace, task -> {
@@ -48,7 +48,7 @@ final class ConsulNodeRecords {
     }
 
     /** Returns the records of a node. An empty result is conclusive only after {@link #catchUp} has completed for this view. */
-    Optional<DnsRecordSet> find(ReadView from, String node) {
+    Optional<DnsRecordSet> find(AuthorizedReadView from, String node) {
         return index.find()
                 .filter(nodes -> nodes.instances().containsKey(node))
                 .flatMap(nodes -> found.getVersion(
@@ -57,7 +57,7 @@ final class ConsulNodeRecords {
                         () -> findHost(from, node, nodes).map(DnsRecordSet::of)));
     }
 
-    private Optional<DnsHost> findHost(ReadView from, String node, ConsulNodeIndex.Nodes nodes) {
+    private Optional<DnsHost> findHost(AuthorizedReadView from, String node, ConsulNodeIndex.Nodes nodes) {
         List<InstanceSpec> instances = nodes.instances().getOrDefault(node, TreePMap.empty()).values().stream()
                 .filter(key -> from.permissions().canDiscover(key.service()))
                 .flatMap(key -> from.view().find(key).stream())
@@ -75,19 +75,19 @@ final class ConsulNodeRecords {
     }
 
     private static Optional<DnsHost> claimedThroughConsul(InstanceSpec spec) {
-        return ConsulOrigin.of(spec)
+        return ConsulOriginFields.of(spec)
                 .filter(claim -> !claim.guest())
                 .flatMap(claim -> DnsHost.of(claim.nodeAddress().toLowerCase(Locale.ROOT))
                         .or(() -> SrvTarget.of(spec).map(SrvTarget::host)));
     }
 
     /** Returns the host of the oldest instance from another API. Those accept any id, so the permission for the name is checked here. */
-    private Optional<DnsHost> claimedById(ReadView from, String node, List<InstanceSpec> instances) {
+    private Optional<DnsHost> claimedById(AuthorizedReadView from, String node, List<InstanceSpec> instances) {
         boolean open = from.permissions().unenforced();
 
         RequiredPermission name = AliasPermissions.need(namespace, node);
         return instances.stream()
-                .filter(spec -> ConsulOrigin.of(spec).isEmpty())
+                .filter(spec -> ConsulOriginFields.of(spec).isEmpty())
                 .filter(spec -> open
                         || AliasPermissions.allRegistrantsMay(from, spec.key().service(), name))
                 .flatMap(spec -> SrvTarget.of(spec).stream())
@@ -96,7 +96,7 @@ final class ConsulNodeRecords {
     }
 
     /** Returns a future that completes on the DNS thread once the index is at least as new as the view. */
-    CompletableFuture<Void> catchUp(ReadView from) {
+    CompletableFuture<Void> catchUp(AuthorizedReadView from) {
         return index.atLeast(from.state().revision()).thenRunAsync(() -> {}, thread);
     }
 }

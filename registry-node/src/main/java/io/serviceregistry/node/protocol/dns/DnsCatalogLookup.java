@@ -1,9 +1,9 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.view.CatalogSource;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.permission.AccessScope;
@@ -46,14 +46,14 @@ final class DnsCatalogLookup {
         }
     }
 
-    private final CatalogSource catalog;
+    private final CatalogReadSource catalog;
     private final RequiredPermission need;
     private final ServiceRecordCache services;
     private final ConsulNodeRecords nodes;
     private final Executor thread;
     private int waiting;
 
-    DnsCatalogLookup(DnsConfig config, CatalogSource catalog, Executor thread, Executor background) {
+    DnsCatalogLookup(DnsConfig config, CatalogReadSource catalog, Executor thread, Executor background) {
         String namespace = config.protocol().namespace();
         this.catalog = catalog;
         // The letter case of the service is not known yet, so its own permission is checked in the view.
@@ -75,7 +75,7 @@ final class DnsCatalogLookup {
     private CompletableFuture<LookupResult> findLocal(InetAddress sender, ParsedDnsName subject) {
         // A UDP source address can be spoofed, so DNS must not use up that address's rate limit for the other APIs.
         ApiCaller caller = new ApiCaller("dns:" + sender.getHostAddress(), TIMEOUT, RequestCredentials.NONE);
-        return view(caller, ReadParameters.LOCAL).thenCompose(from -> {
+        return view(caller, ReadConsistencyParameters.LOCAL).thenCompose(from -> {
             LookupResult result = findIn(from, subject);
             if (result.code() != DnsResponseCode.NXDOMAIN || !subject.dependsOnCatalog()) {
                 return CompletableFuture.completedFuture(result);
@@ -87,11 +87,11 @@ final class DnsCatalogLookup {
     }
 
     private CompletableFuture<LookupResult> confirmAbsence(
-            ApiCaller caller, ParsedDnsName subject, ReadView localView) {
+            ApiCaller caller, ParsedDnsName subject, AuthorizedReadView localView) {
         waiting++;
         return (isStale(localView)
                         ? CompletableFuture.completedFuture(localView)
-                        : view(caller, ReadParameters.LINEARIZABLE))
+                        : view(caller, ReadConsistencyParameters.LINEARIZABLE))
                 .thenCompose(from -> subject.kind() == ParsedDnsName.Kind.NODE
                         ? nodes.catchUp(from).thenApply(done -> findIn(from, subject))
                         : CompletableFuture.completedFuture(findIn(from, subject)))
@@ -101,16 +101,16 @@ final class DnsCatalogLookup {
                 .whenCompleteAsync((found, failure) -> waiting--, thread);
     }
 
-    private CompletableFuture<ReadView> view(ApiCaller caller, ReadParameters read) {
+    private CompletableFuture<AuthorizedReadView> view(ApiCaller caller, ReadConsistencyParameters read) {
         try {
-            CompletableFuture<ReadView> view = catalog.view(caller, read, need);
+            CompletableFuture<AuthorizedReadView> view = catalog.view(caller, read, need);
             return view.isDone() ? view : view.whenCompleteAsync((found, failure) -> {}, thread);
         } catch (RuntimeException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
     }
 
-    private LookupResult findIn(ReadView from, ParsedDnsName subject) {
+    private LookupResult findIn(AuthorizedReadView from, ParsedDnsName subject) {
         Optional<DnsRecordSet> records = switch (subject.kind()) {
             case APEX, BRANCH -> Optional.of(DnsRecordSet.NONE);
             case SERVICE, TAG_AND_SERVICE -> services.find(from, subject);
@@ -128,7 +128,7 @@ final class DnsCatalogLookup {
                 isStale(from));
     }
 
-    private static boolean isStale(ReadView from) {
+    private static boolean isStale(AuthorizedReadView from) {
         return from.ageMillis().orElse(0) > STALE_MILLIS;
     }
 }

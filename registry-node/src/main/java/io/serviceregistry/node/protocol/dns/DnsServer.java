@@ -13,13 +13,13 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.serviceregistry.node.api.view.CatalogSource;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.ConnectionAcceptor;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class DnsServer implements ProtocolServer {
     /** Size of the UDP receive buffer, which holds queries during a GC pause. Linux caps it at net.core.rmem_max. */
     private static final int RECEIVE_BUFFER_BYTES = 4 << 20;
 
-    private final PortListener listener;
+    private final ListenerSettings listener;
     private final ResponseMemoryPool budget;
     private final Function<EventLoopGroup, DnsMessageHandler> handlerFactory;
     private @Nullable EventLoopGroup thread;
@@ -48,11 +48,11 @@ public final class DnsServer implements ProtocolServer {
      * @param background runs work that grows with the catalog; may reject tasks
      */
     public DnsServer(
-            PortListener listener,
+            ListenerSettings listener,
             ResponseMemoryPool budget,
             DnsConfig config,
             String ownHost,
-            CatalogSource catalog,
+            CatalogReadSource catalog,
             CallMetricsRecorder calls,
             Clock clock,
             Random random,
@@ -72,7 +72,7 @@ public final class DnsServer implements ProtocolServer {
     }
 
     /** Creates the server of a node that waits for its cluster. It responds with SERVFAIL. */
-    public DnsServer(PortListener listener, ResponseMemoryPool budget, DnsConfig config) {
+    public DnsServer(ListenerSettings listener, ResponseMemoryPool budget, DnsConfig config) {
         this.listener = listener;
         this.budget = budget;
         this.handlerFactory = loop -> new NotReadyDnsHandler(config);

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.dns;
 
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -31,7 +31,7 @@ final class ServiceRecordCache {
     }
 
     /** Returns the records for a service name, or empty if it has no healthy instance that the caller may see. */
-    Optional<DnsRecordSet> find(ReadView from, ParsedDnsName subject) {
+    Optional<DnsRecordSet> find(AuthorizedReadView from, ParsedDnsName subject) {
         ServiceKey chosen = null;
         String tag = "";
         for (ParsedDnsName candidate : candidates(subject)) {
@@ -46,7 +46,7 @@ final class ServiceRecordCache {
     }
 
     /** Returns true if the caller lacks the permission to learn whether the service exists. */
-    boolean isHidden(ReadView from, ParsedDnsName subject) {
+    boolean isHidden(AuthorizedReadView from, ParsedDnsName subject) {
         return candidates(subject).stream()
                 .map(this::key)
                 .noneMatch(key -> from.permissions().canDiscover(key)

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.protocol.dns;
 
 import io.serviceregistry.node.api.view.AliasPermissions;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -27,13 +27,13 @@ final class TagConflictResolver {
     private final BoundedCache<Conflict, Boolean> decided = new BoundedCache<>(MAX_CACHED, (key, value) -> 1);
 
     /** Returns true if the service with the dotted name takes precedence over the tag of the other service. */
-    boolean mayShadow(ReadView from, ServiceKey dotted, ServiceKey tagged) {
+    boolean mayShadow(AuthorizedReadView from, ServiceKey dotted, ServiceKey tagged) {
         Conflict conflict = new Conflict(dotted, tagged);
         return from.permissions().unenforced()
                 || decided.getVersion(conflict, from.state().revision(), () -> decide(from, conflict));
     }
 
-    private static boolean decide(ReadView from, Conflict conflict) {
+    private static boolean decide(AuthorizedReadView from, Conflict conflict) {
         if (AliasPermissions.registrants(from, conflict.dotted()).findAny().isPresent()) {
             return AliasPermissions.isGrantedByName(from, conflict.dotted())
                     || AliasPermissions.allRegistrantsMay(
@@ -47,7 +47,7 @@ final class TagConflictResolver {
                         instance -> instance.spec().tags().stream().anyMatch(conflict.tag()::equalsIgnoreCase));
     }
 
-    private static long oldestLease(ReadView from, ServiceKey service, Predicate<Instance> wanted) {
+    private static long oldestLease(AuthorizedReadView from, ServiceKey service, Predicate<Instance> wanted) {
         return from.view().instancesOf(service).stream()
                 .map(InstanceView::instance)
                 .filter(wanted)

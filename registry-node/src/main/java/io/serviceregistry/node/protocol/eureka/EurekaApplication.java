@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.eureka;
 
-import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
@@ -22,7 +22,7 @@ record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView
     record ServiceVersion(ServiceKey service, long revision) {}
 
     /** Returns all applications that the caller may discover, sorted by name. */
-    static List<EurekaApplication> all(NamespaceView view) {
+    static List<EurekaApplication> all(AuthorizedNamespaceView view) {
         CatalogView catalog = view.from().view();
         Map<String, EurekaApplication> byName = new TreeMap<>();
         view.forEachService((service, revision) -> byName.computeIfAbsent(

@@ -6,7 +6,7 @@ import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.protocol.eureka.model.EurekaXmlReader;
-import io.serviceregistry.node.protocol.http.json.BodyDecoder;
+import io.serviceregistry.node.protocol.http.json.JsonBodyDecoder;
 import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -29,7 +29,7 @@ final class EurekaBodyReader {
     /** Returns the body as a JSON tree, or throws {@link FieldValidationException}. {@code maxBytes} limits the decompressed size. */
     static JsonNode read(AggregatedHttpRequest request, int maxBytes) {
         byte[] bytes = decompress(request.content().array(), maxBytes);
-        String text = BodyDecoder.decode(withDeclaredCharset(request.contentType(), bytes), bytes)
+        String text = JsonBodyDecoder.decode(withDeclaredCharset(request.contentType(), bytes), bytes)
                 .stripLeading();
         return text.startsWith("<")
                 ? EurekaXmlReader.read(text)

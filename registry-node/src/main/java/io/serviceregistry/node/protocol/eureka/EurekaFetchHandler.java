@@ -8,7 +8,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.cluster.StateVersion;
-import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
@@ -41,7 +41,10 @@ final class EurekaFetchHandler {
     private static final int GZIP_BYTES = 128;
 
     private record Key(
-            EurekaQuery query, EurekaResponseFormat format, boolean gzip, NamespaceView.VisibilityKey audience) {}
+            EurekaQuery query,
+            EurekaResponseFormat format,
+            boolean gzip,
+            AuthorizedNamespaceView.VisibilityKey audience) {}
 
     private final SharedResponseCache responses;
     private final EurekaListEncoder encoder;
@@ -61,7 +64,7 @@ final class EurekaFetchHandler {
             EurekaQuery query,
             EurekaResponseFormat format,
             boolean gzip,
-            NamespaceView view) {
+            AuthorizedNamespaceView view) {
         Key key = new Key(query, format, gzip, view.visibilityKey());
         StateVersion state = view.from().state();
         long instances = query.kind() == EurekaQuery.Kind.INSTANCE
@@ -97,7 +100,7 @@ final class EurekaFetchHandler {
                 : EurekaResponses.failure(cause);
     }
 
-    private SharedResponseCache.Content content(Key key, NamespaceView view) {
+    private SharedResponseCache.Content content(Key key, AuthorizedNamespaceView view) {
         EurekaQuery query = key.query();
         EurekaQuery.Result result = query.evaluate(view, vips, summaries);
         // on a wrongly empty list, a client would drop its cached instances

@@ -1,7 +1,7 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import com.linecorp.armeria.common.HttpStatus;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.lease.Lease;
@@ -41,13 +41,13 @@ final class EurekaHeartbeatBatcher {
     /** A heartbeat in progress, whose lease renewal starts when {@code due} completes. */
     private record Heartbeat(CompletableFuture<Void> due, CompletableFuture<HttpStatus> result) {}
 
-    private final Supplier<ReadView> currentView;
+    private final Supplier<AuthorizedReadView> currentView;
     private final Map<InstanceKey, Heartbeat> inProgress = new HashMap<>();
     private CompletableFuture<Void> batch = CompletableFuture.completedFuture(null);
     private int batchSize;
 
     /** Creates a batcher. {@code currentView} supplies this node's current view. */
-    EurekaHeartbeatBatcher(Supplier<ReadView> currentView) {
+    EurekaHeartbeatBatcher(Supplier<AuthorizedReadView> currentView) {
         this.currentView = currentView;
     }
 
@@ -73,7 +73,7 @@ final class EurekaHeartbeatBatcher {
     }
 
     private boolean canWait(Instance instance) {
-        ReadView view = currentView.get();
+        AuthorizedReadView view = currentView.get();
         Lease lease = view.leaseOf(instance).orElse(null);
         return lease != null
                 && !instance.expired()

@@ -6,7 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -50,7 +50,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
     CompletableFuture<HttpStatus> readAndWrite(List<String> vips, WriteStep step) {
         return ConditionalWrites.retryOnConflict(() -> operations
                 .discovery()
-                .findForRegistrant(caller, key, vips, ReadParameters.LINEARIZABLE)
+                .findForRegistrant(caller, key, vips, ReadConsistencyParameters.LINEARIZABLE)
                 .thenCompose(step::apply));
     }
 
@@ -62,7 +62,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
             Predicate<Instance> canRenew, EurekaHeartbeatBatcher.RenewalPolicy policy, WriteStep fallback) {
         return operations
                 .discovery()
-                .findForRegistrant(caller, key, List.of(), ReadParameters.LOCAL)
+                .findForRegistrant(caller, key, List.of(), ReadConsistencyParameters.LOCAL)
                 .thenCompose(found -> found.map(InstanceView::instance)
                         .filter(canRenew)
                         .map(existing -> policy.renew(existing, () -> renew(existing))

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.eureka;
 
-import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -58,7 +58,7 @@ record EurekaQuery(Kind kind, String app, String name) {
         return revision + (kind == Kind.DELTA ? timeMillis / DELTA_STEP_MILLIS : 0);
     }
 
-    Result evaluate(NamespaceView view, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
+    Result evaluate(AuthorizedNamespaceView view, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
         long sinceMillis = view.from().state().timeMillis() - DELTA_RETENTION_MILLIS;
         return switch (kind) {
             case ALL -> all(view, summaries, sinceMillis);
@@ -67,7 +67,7 @@ record EurekaQuery(Kind kind, String app, String name) {
         };
     }
 
-    private static Result all(NamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
+    private static Result all(AuthorizedNamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
         List<SizedApplication> nonEmpty = new ArrayList<>();
         EurekaStatusCounts counts = new EurekaStatusCounts();
         for (EurekaApplication app : EurekaApplication.all(view)) {
@@ -81,7 +81,7 @@ record EurekaQuery(Kind kind, String app, String name) {
                 nonEmpty, List.of(), counts.hash(), view.from().state().revision());
     }
 
-    private Result selection(NamespaceView view, EurekaVipIndex vips) {
+    private Result selection(AuthorizedNamespaceView view, EurekaVipIndex vips) {
         Set<String> apps = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         view.forEachService((service, revision) -> {
             if (matchesService(service, revision, view.from().view(), vips)) {
@@ -121,8 +121,8 @@ record EurekaQuery(Kind kind, String app, String name) {
      * change history, which a node lacks after loading a snapshot. A client that misses a removal detects the hash code mismatch and
      * fetches the full list.
      */
-    private static Result delta(NamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
-        NamespaceView.RecentChanges recent = view.changesSince(sinceMillis);
+    private static Result delta(AuthorizedNamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
+        AuthorizedNamespaceView.RecentChanges recent = view.changesSince(sinceMillis);
         SortedMap<EurekaListEntry.Name, EurekaListEntry> delta = EurekaListEntry.previousVersions(recent.changes());
         Set<String> reweighted = recent.changes().stream()
                 .filter(change -> EurekaListEntry.hasFractionalWeight(change.before())

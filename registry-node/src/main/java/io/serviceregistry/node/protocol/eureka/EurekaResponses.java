@@ -11,7 +11,7 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
@@ -64,7 +64,7 @@ final class EurekaResponses {
                 FieldValidationException.describing(
                         "metadata",
                         "too large",
-                        "at most " + InstanceOrigin.MAX_DOCUMENT_BYTES
+                        "at most " + ProtocolSpecificData.MAX_DOCUMENT_BYTES
                                 + " bytes together with the other fields of the instance");
             default -> thrown;
         };

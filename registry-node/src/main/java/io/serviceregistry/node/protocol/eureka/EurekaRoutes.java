@@ -12,14 +12,14 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.protocol.eureka.EurekaQuery.Kind;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstanceParser;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
-import io.serviceregistry.node.protocol.http.BackToBackDetector;
+import io.serviceregistry.node.protocol.http.BusyPollingDetector;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.protocol.http.StalenessHeader;
 import io.serviceregistry.node.time.Clock;
@@ -127,7 +127,7 @@ final class EurekaRoutes implements HttpRoutes {
      * short; neither are back-to-back requests on one connection.
      */
     private EurekaHeartbeatBatcher.RenewalPolicy pacing(ServiceRequestContext ctx, EurekaInstanceWriter instance) {
-        if (instance.fromPeer() || BackToBackDetector.track(ctx, clock)) {
+        if (instance.fromPeer() || BusyPollingDetector.track(ctx, clock)) {
             return EurekaHeartbeatBatcher.RenewalPolicy.IMMEDIATE;
         }
         ScheduledExecutorService timer = ctx.eventLoop().withoutContext();
@@ -149,7 +149,7 @@ final class EurekaRoutes implements HttpRoutes {
         return operations
                 .discovery()
                 .catalog()
-                .namespace(call.caller(), namespace, ReadParameters.LOCAL)
+                .namespace(call.caller(), namespace, ReadConsistencyParameters.LOCAL)
                 .thenCompose(view -> fetches.respond(
                                 ctx, query, EurekaResponseFormat.accepted(call.headers()), call.acceptsGzip(), view)
                         .thenApply(response -> StalenessHeader.addTo(response, view.from())));

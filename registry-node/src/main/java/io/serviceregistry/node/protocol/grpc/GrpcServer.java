@@ -12,8 +12,8 @@ import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.GrpcTlsNegotiator;
 import io.serviceregistry.node.net.listener.GrpcTransport;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 public final class GrpcServer implements ProtocolServer {
     private final HealthStatusManager health = new HealthStatusManager();
     private final List<String> services = new ArrayList<>();
-    private final PortListener listener;
+    private final ListenerSettings listener;
     private final Server server;
     /** The HTTP/2 paths of all client-streaming and bidirectional methods. */
     private final List<String> streamingPaths;
@@ -38,7 +38,7 @@ public final class GrpcServer implements ProtocolServer {
      * @param threads chooses the threads that run client calls, which must never block
      */
     public GrpcServer(
-            PortListener listener,
+            ListenerSettings listener,
             List<BindableService> api,
             LimitsConfig limits,
             AdmissionControl admission,

@@ -8,8 +8,8 @@ import io.grpc.health.v1.HealthGrpc;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.net.listener.GrpcTlsNegotiator;
 import io.serviceregistry.node.net.listener.GrpcTransport;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.listener.ReloadingSslContext;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import java.io.IOException;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * the wait.
  */
 public final class NotReadyGrpcServer implements ProtocolServer {
-    private final PortListener listener;
+    private final ListenerSettings listener;
     private final Supplier<NotServingException> reason;
     private final Server server;
 
     /** Creates a server that does not listen yet. {@code reason} must not block. */
-    public NotReadyGrpcServer(PortListener listener, Supplier<NotServingException> reason) {
+    public NotReadyGrpcServer(ListenerSettings listener, Supplier<NotServingException> reason) {
         this.listener = listener;
         this.reason = reason;
         this.server = GrpcTlsNegotiator.server(

@@ -11,7 +11,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.config.section.UiConfig;
+import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.NodeTlsMode;
@@ -51,10 +51,10 @@ public final class CrossOriginPolicy implements HttpRoutes {
 
     private final ClusterTopology cluster;
     private final NodeTlsMode mode;
-    private final UiConfig ui;
+    private final WebUiConfig ui;
 
     /** Creates the policy. The members of {@code cluster} are read again for each request. */
-    public CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, UiConfig ui) {
+    public CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUiConfig ui) {
         this.cluster = cluster;
         this.mode = mode;
         this.ui = ui;
@@ -87,7 +87,7 @@ public final class CrossOriginPolicy implements HttpRoutes {
                         "origin: " + MessageEscaper.quote(origin)
                                 + " may not make changes (expected: a page of this node at an IP address, localhost or"
                                 + " the host name of a member). If this is the address of your load balancer, add it to "
-                                + UiConfig.ORIGINS + " on every node",
+                                + WebUiConfig.ORIGINS + " on every node",
                         Map.of(ApiErrors.OUTCOME, ApiErrors.NOT_APPLIED))
                 .toHttpResponse();
     }
@@ -129,7 +129,7 @@ public final class CrossOriginPolicy implements HttpRoutes {
     }
 
     private boolean isMember(String origin) {
-        return members().flatMap(address -> MemberOrigins.of(address, mode)).anyMatch(origin::equals);
+        return members().flatMap(address -> MemberCorsOrigins.of(address, mode)).anyMatch(origin::equals);
     }
 
     private boolean isMemberHost(String host) {

@@ -8,8 +8,8 @@ import io.serviceregistry.node.net.http.AcceptorEventLoop;
 import io.serviceregistry.node.net.http.HttpTlsHandler;
 import io.serviceregistry.node.net.limits.PortLimits;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.listener.ReadBackpressureHandler;
 import io.serviceregistry.node.net.listener.StalledReaderWatchdog;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -32,12 +32,12 @@ public final class HttpServer implements ProtocolServer {
     /** Maximum size of a request line. Fits a watch of 100 services with names of the maximum length. */
     private static final int MAX_REQUEST_LINE_BYTES = 32 << 10;
 
-    private final PortListener listener;
+    private final ListenerSettings listener;
     private final Server server;
 
     /** Creates a server that does not listen yet. Each completed request is reported to {@code observer}. */
     public HttpServer(
-            PortListener listener, List<HttpRoutes> routes, LimitsConfig limits, CallMetricsRecorder observer) {
+            ListenerSettings listener, List<HttpRoutes> routes, LimitsConfig limits, CallMetricsRecorder observer) {
         this.listener = listener;
         PortLimits port = listener.quota().limits();
         ServerBuilder builder = Server.builder()

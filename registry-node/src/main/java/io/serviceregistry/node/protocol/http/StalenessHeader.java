@@ -1,7 +1,7 @@
 package io.serviceregistry.node.protocol.http;
 
 import com.linecorp.armeria.common.HttpResponse;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 
 /** The {@code x-registry-age-millis} response header, which reports how stale the result of a local read may be. */
 public final class StalenessHeader {
@@ -10,7 +10,7 @@ public final class StalenessHeader {
     private StalenessHeader() {}
 
     /** Returns the response with the age of the view as a header, or unchanged if the view has no age. */
-    public static HttpResponse addTo(HttpResponse response, ReadView from) {
+    public static HttpResponse addTo(HttpResponse response, AuthorizedReadView from) {
         return from.ageMillis().isEmpty()
                 ? response
                 : response.mapHeaders(headers -> headers.toBuilder()

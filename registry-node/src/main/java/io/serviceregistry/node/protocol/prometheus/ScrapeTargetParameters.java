@@ -4,8 +4,8 @@ import com.linecorp.armeria.common.QueryParams;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
 import io.serviceregistry.node.api.operation.InstancesQuery;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,7 +44,7 @@ record ScrapeTargetParameters(InstancesQuery query, Optional<String> endpoint) {
                 Optional.ofNullable(given.get(SERVICE)),
                 filter(given.get(FILTER, "healthy")),
                 given.get(SELECTOR, ""),
-                new ReadParameters(Level.LOCAL, 0, 0));
+                new ReadConsistencyParameters(Level.LOCAL, 0, 0));
         return new ScrapeTargetParameters(query, Optional.ofNullable(given.get(ENDPOINT)));
     }
 

@@ -103,7 +103,7 @@ final class OpenApiDocument {
                 parameter(parameters, reader, name).put("in", "query");
             }
         }
-        for (HttpOnlyParameter extra : HttpOnlyParameter.of(binding)) {
+        for (RestOnlyParameter extra : RestOnlyParameter.of(binding)) {
             ObjectNode parameter = parameters.addObject();
             parameter.put("name", extra.name()).put("in", extra.inQuery() ? "query" : "header");
             parameter.put("description", extra.description());

@@ -47,8 +47,8 @@ final class RestRequestReader {
                 queryNames.removeIf(name -> name.startsWith("resume."));
             }
         }
-        HttpOnlyParameter.of(binding).stream()
-                .filter(HttpOnlyParameter::inQuery)
+        RestOnlyParameter.of(binding).stream()
+                .filter(RestOnlyParameter::inQuery)
                 .forEach(extra -> queryNames.add(extra.name()));
         queryNames.forEach(name -> byCamelCase.put(camelCase(name), name));
     }

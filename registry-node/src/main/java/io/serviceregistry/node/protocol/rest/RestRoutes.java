@@ -96,7 +96,7 @@ public final class RestRoutes implements HttpRoutes {
         if (!binding.method().isServerStreaming()) {
             return new UnaryRestHandler(binding, reader, calls, printer, clusterId, executor);
         }
-        WatchHandler watches = new WatchHandler(binding, reader, calls, printer);
+        RestWatchHandler watches = new RestWatchHandler(binding, reader, calls, printer);
         return binding.isLongPoll()
                 ? (ctx, request) -> watches.poll(ctx, request, clusterId)
                 : (ctx, request) -> watches.stream(ctx, request, random.nextDouble());

@@ -6,8 +6,8 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
 import io.serviceregistry.node.api.operation.DiscoveryQuery;
 import io.serviceregistry.node.api.operation.DiscoveryQuery.PageRequest;
 import io.serviceregistry.node.api.operation.DiscoveryQuery.PreferredZone;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +43,8 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
                 "tag, meta.*", "too many or too long", "at most 32 of these parameters, of about 1024 bytes in all");
     }
 
-    static ReadParameters consistency(QueryParams parameters) {
-        return new ReadParameters(choice("consistency", parameters, Level.LINEARIZABLE, LEVELS), 0, 0);
+    static ReadConsistencyParameters consistency(QueryParams parameters) {
+        return new ReadConsistencyParameters(choice("consistency", parameters, Level.LINEARIZABLE, LEVELS), 0, 0);
     }
 
     private static <T> T choice(String name, QueryParams parameters, T defaultValue, Map<String, T> choices) {

@@ -15,7 +15,7 @@ final class RegistrationBodyMapper {
 
     private RegistrationBodyMapper() {}
 
-    static InstanceSpec.Builder draft(InstanceReference target, LenientJsonObject body) {
+    static InstanceSpec.Builder draft(SimpleApiInstanceRef target, LenientJsonObject body) {
         InstanceSpec.Builder spec = InstanceSpec.builder(target.key())
                 .endpoints(endpoints(target, body))
                 .metadata(new TreeMap<>(metadata(body)))
@@ -30,7 +30,7 @@ final class RegistrationBodyMapper {
     }
 
     /** Returns the endpoints, starting with the instance's address as the primary endpoint. */
-    private static List<Endpoint> endpoints(InstanceReference target, LenientJsonObject body) {
+    private static List<Endpoint> endpoints(SimpleApiInstanceRef target, LenientJsonObject body) {
         List<Endpoint> endpoints = new ArrayList<>();
         endpoints.add(new Endpoint("", target.uri()));
         body.objects("endpoints").forEach(each -> endpoints.add(new Endpoint(each.text("type"), each.text("url"))));

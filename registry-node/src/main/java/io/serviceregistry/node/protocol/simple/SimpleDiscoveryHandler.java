@@ -17,7 +17,7 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations.ServiceResult;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.ServicesResult;
 import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.validation.PageSize;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
@@ -55,7 +55,7 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
             if (!format.equals("counts") && !format.equals("addresses")) {
                 throw new FieldValidationException("format", format, "one of addresses, counts");
             }
-            ReadParameters read = DiscoverParameters.consistency(ctx.queryParams());
+            ReadConsistencyParameters read = DiscoverParameters.consistency(ctx.queryParams());
             boolean counts = format.equals("counts");
             ObjectNode services = JsonNodeFactory.instance.objectNode();
             Consumer<ServicesResult> onPage =
@@ -119,7 +119,7 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
 
     /** Reads all pages of the service list, and returns the first and so oldest. Each is a separate read, so revisions may differ. */
     private CompletableFuture<ServicesResult> readPages(
-            ApiCaller caller, ReadParameters read, String token, Consumer<ServicesResult> onPage) {
+            ApiCaller caller, ReadConsistencyParameters read, String token, Consumer<ServicesResult> onPage) {
         return discovery.services(caller, "", PageSize.MAX, token, read).thenCompose(page -> {
             onPage.accept(page);
             return page.nextPageToken().isEmpty()

@@ -45,8 +45,8 @@ record SimpleInstanceJson(long nowMillis) {
     /** Returns the primary endpoint of an instance in the form in which it was registered. */
     static String address(InstanceView instance) {
         String uri = primaryUri(instance);
-        return uri.startsWith(InstanceReference.DEFAULT_SCHEME)
-                ? uri.substring(InstanceReference.DEFAULT_SCHEME.length())
+        return uri.startsWith(SimpleApiInstanceRef.DEFAULT_SCHEME)
+                ? uri.substring(SimpleApiInstanceRef.DEFAULT_SCHEME.length())
                 : uri;
     }
 

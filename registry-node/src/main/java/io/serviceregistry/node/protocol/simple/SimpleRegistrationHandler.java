@@ -50,7 +50,7 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
                         .deregister(caller, null, target.key(), ANY_LEASE)
                         .thenApply(position -> deregistered(target))
                         .exceptionally(failure -> {
-                            if (target.format() == BodyFormat.NAME_ADDRESS && isNotFound(failure)) {
+                            if (target.format() == SimpleApiBodyFormat.NAME_ADDRESS && isNotFound(failure)) {
                                 return deregistered(target);
                             }
                             throw new CompletionException(ApiErrors.cause(failure));
@@ -71,19 +71,19 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
 
     /** Runs the call on the instance that the body identifies, and reports errors with the field names of that body. */
     private static CompletableFuture<HttpResponse> handle(
-            LenientJsonObject body, Function<InstanceReference, CompletableFuture<HttpResponse>> call) {
-        BodyFormat format = BodyFormat.detect(body);
+            LenientJsonObject body, Function<SimpleApiInstanceRef, CompletableFuture<HttpResponse>> call) {
+        SimpleApiBodyFormat format = SimpleApiBodyFormat.detect(body);
         return SimpleApiResponses.catching(
-                () -> call.apply(InstanceReference.read(format, body)),
+                () -> call.apply(SimpleApiInstanceRef.read(format, body)),
                 failure -> errorResponse(format, body, failure));
     }
 
-    private static HttpResponse errorResponse(BodyFormat format, LenientJsonObject body, Throwable failure) {
+    private static HttpResponse errorResponse(SimpleApiBodyFormat format, LenientJsonObject body, Throwable failure) {
         if (!(ApiErrors.cause(failure) instanceof FieldValidationException invalid)) {
             return ProblemMapper.httpResponse(failure, CallKind.WRITE);
         }
-        FieldValidationException named = FieldNameMapper.of(format, body, invalid);
-        return format == BodyFormat.NAME_ADDRESS
+        FieldValidationException named = ErrorFieldNameMapper.of(format, body, invalid);
+        return format == SimpleApiBodyFormat.NAME_ADDRESS
                 ? SimpleApiResponses.text(HttpStatus.BAD_REQUEST, "Invalid request data: " + named.getMessage())
                 : ProblemMapper.httpResponse(named, CallKind.WRITE);
     }
@@ -95,12 +95,12 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
                 .orElseGet(() -> SimpleApiResponses.notFound("no instance has the id " + MessageEscaper.quote(id)));
     }
 
-    private static HttpResponse registered(InstanceReference target) {
-        if (target.format() == BodyFormat.NAME_ADDRESS) {
+    private static HttpResponse registered(SimpleApiInstanceRef target) {
+        if (target.format() == SimpleApiBodyFormat.NAME_ADDRESS) {
             return SimpleApiResponses.text(HttpStatus.OK, "Service " + service(target) + " registered.");
         }
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        if (target.format() == BodyFormat.NAME_HOST_PORT) {
+        if (target.format() == SimpleApiBodyFormat.NAME_HOST_PORT) {
             json.put("id", QualifiedInstanceIds.of(target.key()));
         }
         json.put("status", "registered");
@@ -108,13 +108,13 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
         return SimpleApiResponses.ok(json);
     }
 
-    private static HttpResponse deregistered(InstanceReference target) {
-        return target.format() == BodyFormat.NAME_ADDRESS
+    private static HttpResponse deregistered(SimpleApiInstanceRef target) {
+        return target.format() == SimpleApiBodyFormat.NAME_ADDRESS
                 ? SimpleApiResponses.text(HttpStatus.OK, "Service " + service(target) + " deregistered.")
                 : statusResponse(target, "deregistered", "Service " + service(target) + " deregistered at");
     }
 
-    private static HttpResponse statusResponse(InstanceReference target, String status, String message) {
+    private static HttpResponse statusResponse(SimpleApiInstanceRef target, String status, String message) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         json.put("status", status);
         json.put("message", message + ' ' + target.address());
@@ -128,7 +128,7 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
         return SimpleApiResponses.ok(json);
     }
 
-    private static String service(InstanceReference target) {
+    private static String service(SimpleApiInstanceRef target) {
         return target.key().service().service();
     }
 

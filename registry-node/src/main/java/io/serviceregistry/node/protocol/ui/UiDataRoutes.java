@@ -10,11 +10,11 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.search.CatalogScan;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.search.CatalogSearchScan;
 import io.serviceregistry.node.api.search.SearchQuery;
-import io.serviceregistry.node.api.view.CatalogSource;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
@@ -56,7 +56,7 @@ public final class UiDataRoutes implements HttpRoutes {
             .set(HttpHeaderNames.X_CONTENT_TYPE_OPTIONS, "nosniff")
             .build();
 
-    private final CatalogSource catalog;
+    private final CatalogReadSource catalog;
     private final Executor scans;
     private final Clock clock;
 
@@ -65,7 +65,7 @@ public final class UiDataRoutes implements HttpRoutes {
      *
      * @param scans runs catalog scans, and rejects them if {@link #MAX_WAITING_SCANS} are waiting
      */
-    public UiDataRoutes(CatalogSource catalog, Executor scans, Clock clock) {
+    public UiDataRoutes(CatalogReadSource catalog, Executor scans, Clock clock) {
         this.catalog = catalog;
         this.scans = scans;
         this.clock = clock;
@@ -82,7 +82,11 @@ public final class UiDataRoutes implements HttpRoutes {
             boolean unhealthyOnly = flag(ctx.queryParams(), UNHEALTHY);
             return scan(ctx, scan -> scan.hosts(text, unhealthyOnly), UiJson::hosts);
         });
-        route(server, "unhealthy", List.of(LIMIT), ctx -> scan(ctx, CatalogScan::unhealthyServices, UiJson::services));
+        route(
+                server,
+                "unhealthy",
+                List.of(LIMIT),
+                ctx -> scan(ctx, CatalogSearchScan::unhealthyServices, UiJson::services));
     }
 
     private static void route(
@@ -103,21 +107,21 @@ public final class UiDataRoutes implements HttpRoutes {
 
     private <T> CompletableFuture<HttpResponse> scan(
             ServiceRequestContext ctx,
-            Function<CatalogScan, CatalogScan.Result<T>> query,
-            Function<CatalogScan.Result<T>, ResponseBody.Writer> toJson) {
+            Function<CatalogSearchScan, CatalogSearchScan.Result<T>> query,
+            Function<CatalogSearchScan.Result<T>, ResponseBody.Writer> toJson) {
         int limit = limit(ctx.queryParams());
         return catalog.view(
                         HttpCallerResolver.of(ctx),
-                        ReadParameters.LOCAL,
+                        ReadConsistencyParameters.LOCAL,
                         RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE))
                 .thenCompose(from -> submit(from, limit, query)
                         .thenCompose(result -> send(ctx, result.rows().size(), toJson.apply(result)))
                         .thenApply(response -> StalenessHeader.addTo(response, from)));
     }
 
-    private <R> CompletableFuture<R> submit(ReadView from, int limit, Function<CatalogScan, R> query) {
+    private <R> CompletableFuture<R> submit(AuthorizedReadView from, int limit, Function<CatalogSearchScan, R> query) {
         try {
-            return CompletableFuture.supplyAsync(() -> query.apply(new CatalogScan(from, limit, clock)), scans);
+            return CompletableFuture.supplyAsync(() -> query.apply(new CatalogSearchScan(from, limit, clock)), scans);
             // A pool that cannot start a thread throws OutOfMemoryError.
         } catch (RejectedExecutionException | OutOfMemoryError e) {
             return CompletableFuture.failedFuture(new TooManyWaitingReadsException(MAX_WAITING_SCANS));

@@ -2,10 +2,10 @@ package io.serviceregistry.node.protocol.ui;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.serviceregistry.node.api.search.CatalogScan.Host;
-import io.serviceregistry.node.api.search.CatalogScan.Match;
-import io.serviceregistry.node.api.search.CatalogScan.Result;
-import io.serviceregistry.node.api.search.CatalogScan.UnhealthyService;
+import io.serviceregistry.node.api.search.CatalogSearchScan.Host;
+import io.serviceregistry.node.api.search.CatalogSearchScan.Match;
+import io.serviceregistry.node.api.search.CatalogSearchScan.Result;
+import io.serviceregistry.node.api.search.CatalogSearchScan.UnhealthyService;
 import io.serviceregistry.node.api.search.HealthCounts;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;

@@ -10,7 +10,7 @@ import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
-import io.serviceregistry.node.protocol.http.MemberOrigins;
+import io.serviceregistry.node.protocol.http.MemberCorsOrigins;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -93,7 +93,7 @@ public final class UiRoutes implements HttpRoutes {
                 .map(ClusterMember::http)
                 .flatMap(Optional::stream)
                 .filter(UiRoutes::isValidCspSource)
-                .flatMap(address -> MemberOrigins.of(address, mode))
+                .flatMap(address -> MemberCorsOrigins.of(address, mode))
                 .map(origin -> " " + origin)
                 .collect(Collectors.joining());
         return "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'" + members

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.raft.storage;
 
-import io.serviceregistry.node.raft.storage.LogLowWaterMark.Mark;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.raft.storage.LogSegmentFiles.Segment;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,8 +35,8 @@ final class LogIntegrityCheck {
      * Checks the files of a Raft group.
      *
      * @param term the node's current term
-     * @param committed the {@link LogLowWaterMark}
-     * @param acknowledged the {@link AcknowledgedIndexMark}
+     * @param committed the {@link DurableLogIndexFile}
+     * @param acknowledged the {@link AcknowledgedIndexFile}
      */
     static LogIntegrityCheck of(Path group, long term, Mark committed, Mark acknowledged, SnapshotPreload preload)
             throws IOException {

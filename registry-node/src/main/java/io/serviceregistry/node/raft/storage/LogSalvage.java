@@ -9,7 +9,7 @@ import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.raft.storage.LogSegmentFiles.Segment;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -64,7 +64,7 @@ public final class LogSalvage {
         }
         LogSalvage salvage = new LogSalvage();
         salvage.readMark(RaftPaths.lowWaterFile(storageDir));
-        AcknowledgedIndexMark.read(AcknowledgedIndexMark.file(storageDir))
+        AcknowledgedIndexFile.read(AcknowledgedIndexFile.file(storageDir))
                 .ifPresent(mark -> salvage.lastSeenIndex = mark.index());
         salvage.loadSnapshot(group, clusterId);
         for (Segment segment : LogSegmentFiles.list(group.resolve("current"))) {
@@ -74,13 +74,13 @@ public final class LogSalvage {
             }
         }
         if (Files.exists(StorageRecovery.siblingFile(storageDir, "fence"))) {
-            salvage.replayRemoved(new RepairRecorder(storageDir.resolveSibling("")));
+            salvage.replayRemoved(new StorageRepairRecorder(storageDir.resolveSibling("")));
         }
         return salvage.result();
     }
 
     private void readMark(Path file) throws IOException {
-        LogLowWaterMark.read(file)
+        DurableLogIndexFile.read(file)
                 .ifPresentOrElse(
                         mark -> committedIndex = mark.index(),
                         () -> warnings.add(file.getFileName()
@@ -114,7 +114,7 @@ public final class LogSalvage {
      * Replays the segments that an unfinished repair moved aside. A damaged survivor that was restarted has truncated its log, and waits
      * for a leader that cannot be elected.
      */
-    private void replayRemoved(RepairRecorder repairs) throws IOException {
+    private void replayRemoved(StorageRepairRecorder repairs) throws IOException {
         Path directory = repairs.findNewestDirectory().orElse(null);
         if (directory == null) {
             return;

@@ -2,7 +2,7 @@ package io.serviceregistry.node.raft.storage;
 
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
 import io.serviceregistry.node.storage.file.DurableFiles;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -53,12 +53,12 @@ public final class RaftConfigurationFile {
      * @param isCopyOutdated whether an older release, which does not update the copy, ran last
      * @throws DamagedLogException if the membership is lost
      */
-    synchronized void recover(boolean isCopyOutdated, RepairRecorder repairs) throws IOException {
+    synchronized void recover(boolean isCopyOutdated, StorageRepairRecorder repairs) throws IOException {
         Optional<LogEntryProto> copied = isCopyOutdated ? Optional.empty() : readCopy();
         if (copied.isPresent() && !copied.equals(read(file))) {
             write(file, copied.get());
             repairs.record(
-                    RepairRecorder.Kind.METADATA,
+                    StorageRepairRecorder.Kind.METADATA,
                     "Restored the damaged or missing file " + file + " from " + copy.getFileName());
         }
         completeInstall();
@@ -69,7 +69,7 @@ public final class RaftConfigurationFile {
         if (stored.isPresent() && !stored.equals(copied)) {
             if (copied.isEmpty() && !isCopyOutdated && Files.exists(copy)) {
                 repairs.record(
-                        RepairRecorder.Kind.METADATA,
+                        StorageRepairRecorder.Kind.METADATA,
                         "Restored the damaged file " + copy + " from " + file.getFileName());
             }
             writeCopy(stored.get());

@@ -2,7 +2,7 @@ package io.serviceregistry.node.raft.storage;
 
 import io.serviceregistry.node.codec.file.SnapshotFile;
 import io.serviceregistry.node.core.state.StateImage;
-import io.serviceregistry.node.raft.storage.LogLowWaterMark.Mark;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.storage.file.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +38,7 @@ public final class RestoredStorageWriter {
         Path snapshot = snapshots.resolve(SnapshotDirectory.name(TermIndex.valueOf(term, image.logIndex())));
         SnapshotFile.write(snapshot, image, clusterId);
         TermAndVoteFile.write(current, term, "");
-        LogLowWaterMark.open(RaftPaths.lowWaterFile(storageDir)).raise(new Mark(term, image.logIndex()));
+        DurableLogIndexFile.open(RaftPaths.lowWaterFile(storageDir)).raise(new Mark(term, image.logIndex()));
         for (Path directory : new Path[] {snapshots, current, group, storageDir}) {
             DurableFiles.fsync(directory);
         }

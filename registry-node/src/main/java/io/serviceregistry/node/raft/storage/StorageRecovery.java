@@ -1,9 +1,9 @@
 package io.serviceregistry.node.raft.storage;
 
-import io.serviceregistry.node.raft.storage.LogLowWaterMark.Mark;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.storage.file.DamagedFileException;
 import io.serviceregistry.node.storage.file.DurableFiles;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -19,32 +19,32 @@ import org.slf4j.LoggerFactory;
 /**
  * Checks and repairs the Raft files of a node before Ratis opens them (ADR 0026). Blocks on disk I/O.
  *
- * <p>If a repair may remove an acknowledged entry, the {@link VotingFence} is persisted first. A crash during a repair therefore only leads
+ * <p>If a repair may remove an acknowledged entry, the {@link VoteBlockAfterLogLoss} is persisted first. A crash during a repair therefore only leads
  * to another repair.
  */
 public final class StorageRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(StorageRecovery.class);
 
     private final Path group;
-    private final RepairRecorder repairs;
+    private final StorageRepairRecorder repairs;
     private final RaftConfigurationFile configuration;
-    private final AcknowledgedIndexMark acknowledged;
-    private final LogLowWaterMark lowWater;
-    private final VotingFence fence;
+    private final AcknowledgedIndexFile acknowledged;
+    private final DurableLogIndexFile lowWater;
+    private final VoteBlockAfterLogLoss fence;
 
     private StorageRecovery(Path storageDir, Path group, int initialVoters, SnapshotPreload preload)
             throws IOException {
         this.group = group;
-        this.repairs = new RepairRecorder(storageDir.resolveSibling(""));
+        this.repairs = new StorageRepairRecorder(storageDir.resolveSibling(""));
         SnapshotInstaller.in(group).recover();
         this.configuration = new RaftConfigurationFile(group);
         configuration.recover(TermAndVoteFile.isOfOlderRelease(group), repairs);
         long term = recoverTerm();
-        this.fence = VotingFence.open(siblingFile(storageDir, "fence"), term, repairs);
+        this.fence = VoteBlockAfterLogLoss.open(siblingFile(storageDir, "fence"), term, repairs);
 
-        Optional<Mark> lastAcknowledged = AcknowledgedIndexMark.read(AcknowledgedIndexMark.file(storageDir));
+        Optional<Mark> lastAcknowledged = AcknowledgedIndexFile.read(AcknowledgedIndexFile.file(storageDir));
         Path lowWaterFile = RaftPaths.lowWaterFile(storageDir);
-        Optional<Mark> committed = LogLowWaterMark.read(lowWaterFile);
+        Optional<Mark> committed = DurableLogIndexFile.read(lowWaterFile);
         boolean isMarkLost = committed.isEmpty() && (Files.exists(lowWaterFile) || lastAcknowledged.isPresent());
         requireTerm(term, committed.orElse(Mark.NONE));
         requireTerm(term, lastAcknowledged.orElse(Mark.NONE));
@@ -59,11 +59,11 @@ public final class StorageRecovery {
                 preload);
         boolean isAlone = configuration.voters().orElse(initialVoters) == 1;
         if (isMarkLost && lastAcknowledged.isEmpty() && !fence.isActive()) {
-            activateFence(VotingFence.afterTerm(term), lowWaterFile.getFileName() + " is damaged", isAlone);
+            activateFence(VoteBlockAfterLogLoss.afterTerm(term), lowWaterFile.getFileName() + " is damaged", isAlone);
         }
         if (log.losesEntries()) {
             activateFence(
-                    Objects.requireNonNullElse(log.formerEnd(), VotingFence.afterTerm(term)),
+                    Objects.requireNonNullElse(log.formerEnd(), VoteBlockAfterLogLoss.afterTerm(term)),
                     String.join("; ", log.problems()),
                     isAlone);
         }
@@ -71,15 +71,16 @@ public final class StorageRecovery {
 
         if (isMarkLost) {
             Files.deleteIfExists(lowWaterFile);
-            repairs.record(RepairRecorder.Kind.METADATA, "Recreated the damaged or missing file " + lowWaterFile);
-        }
-        if (lastAcknowledged.isEmpty() && Files.exists(AcknowledgedIndexMark.file(storageDir))) {
             repairs.record(
-                    RepairRecorder.Kind.METADATA,
-                    "Recreated the damaged file " + AcknowledgedIndexMark.file(storageDir));
+                    StorageRepairRecorder.Kind.METADATA, "Recreated the damaged or missing file " + lowWaterFile);
         }
-        this.lowWater = LogLowWaterMark.open(lowWaterFile);
-        this.acknowledged = AcknowledgedIndexMark.open(AcknowledgedIndexMark.file(storageDir));
+        if (lastAcknowledged.isEmpty() && Files.exists(AcknowledgedIndexFile.file(storageDir))) {
+            repairs.record(
+                    StorageRepairRecorder.Kind.METADATA,
+                    "Recreated the damaged file " + AcknowledgedIndexFile.file(storageDir));
+        }
+        this.lowWater = DurableLogIndexFile.open(lowWaterFile);
+        this.acknowledged = AcknowledgedIndexFile.open(AcknowledgedIndexFile.file(storageDir));
     }
 
     /**
@@ -147,12 +148,12 @@ public final class StorageRecovery {
         String problems = String.join("; ", log.problems());
         if (log.isTornWrite()) {
             repairs.record(
-                    RepairRecorder.Kind.TORN_WRITE,
+                    StorageRepairRecorder.Kind.TORN_WRITE,
                     "Truncated a torn write at the end of the Raft log: " + problems + ". It was never acknowledged."
                             + removed);
         } else {
             repairs.record(
-                    RepairRecorder.Kind.LOG,
+                    StorageRepairRecorder.Kind.LOG,
                     "The Raft storage is damaged: " + problems + ". "
                             + (log.losesEntries()
                                     ? "Repairing it from the leader, starting after entry "
@@ -186,7 +187,7 @@ public final class StorageRecovery {
         DurableFiles.fsyncParent(file);
     }
 
-    public RepairRecorder repairs() {
+    public StorageRepairRecorder repairs() {
         return repairs;
     }
 
@@ -194,15 +195,15 @@ public final class StorageRecovery {
         return configuration;
     }
 
-    public LogLowWaterMark lowWater() {
+    public DurableLogIndexFile lowWater() {
         return lowWater;
     }
 
-    public AcknowledgedIndexMark acknowledged() {
+    public AcknowledgedIndexFile acknowledged() {
         return acknowledged;
     }
 
-    public VotingFence fence() {
+    public VoteBlockAfterLogLoss fence() {
         return fence;
     }
 }

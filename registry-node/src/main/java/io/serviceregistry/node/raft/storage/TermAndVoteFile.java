@@ -3,7 +3,7 @@ package io.serviceregistry.node.raft.storage;
 import io.serviceregistry.node.fault.FaultHandler;
 import io.serviceregistry.node.fault.FaultKind;
 import io.serviceregistry.node.storage.file.RedundantFile;
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.channels.ClosedByInterruptException;
@@ -182,7 +182,7 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
     }
 
     /** Repairs the file of a Raft group from its copy if necessary. Returns the term, or 0 if there is no file yet. */
-    static long recoverTerm(Path group, RepairRecorder repairs) throws IOException {
+    static long recoverTerm(Path group, StorageRepairRecorder repairs) throws IOException {
         Optional<Properties> found = stored(group.resolve("current")).recover(repairs);
         try {
             return found.isEmpty() ? 0 : Long.parseLong(found.get().getProperty("term"));

@@ -35,7 +35,7 @@ final class AppenderRestartFix {
     }
 
     /** Blocks the thread of a failed appender until its follower is a voter, or the join has timed out. */
-    static void awaitJoin(LogAppender failed, JoinTimeout timeout) {
+    static void awaitJoin(LogAppender failed, MemberJoinTimeout timeout) {
         try {
             while (failed.isRunning() && !isVoter(failed.getServer(), failed.getFollower())) {
                 timeout.check();

@@ -31,14 +31,14 @@ class CatchUpAppender extends GrpcLogAppender {
 
     private final SnapshotSender snapshots;
     private final AppendStreamTracker stream;
-    private final JoinTimeout joinTimeout;
+    private final MemberJoinTimeout joinTimeout;
     private volatile boolean needsSnapshot;
 
     CatchUpAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, Clock clock) {
         super(server, leaderState, follower);
         this.snapshots = new SnapshotSender(this, transport(), clock);
         this.stream = new AppendStreamTracker(this, clock);
-        this.joinTimeout = new JoinTimeout(this, clock);
+        this.joinTimeout = new MemberJoinTimeout(this, clock);
         AppenderRestartFix.keepVoter(server, leaderState, follower);
     }
 

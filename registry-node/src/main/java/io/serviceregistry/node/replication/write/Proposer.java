@@ -46,7 +46,7 @@ final class Proposer {
     private final ViewPublisher views;
     private final WriteQueues queues;
     private final List<LeaderTask> tasks;
-    private final WriteConfig config;
+    private final WriteBatchConfig config;
     private final Executor completions;
     private final BiConsumer<PendingWrite, @Nullable Throwable> onFailure;
     private final RegistryClock clock;
@@ -74,7 +74,7 @@ final class Proposer {
             ViewPublisher views,
             WriteQueues queues,
             List<LeaderTask> tasks,
-            WriteConfig config,
+            WriteBatchConfig config,
             LongSupplier wallMillis,
             Executor completions,
             BiConsumer<PendingWrite, @Nullable Throwable> onFailure) {
@@ -170,7 +170,7 @@ final class Proposer {
     }
 
     private boolean isBatching(long nowNanos) {
-        return inFlight.get() > 0 && nowNanos - proposedAtNanos < WriteConfig.BATCH_DELAY_NANOS;
+        return inFlight.get() > 0 && nowNanos - proposedAtNanos < WriteBatchConfig.BATCH_DELAY_NANOS;
     }
 
     /**

@@ -26,7 +26,7 @@ final class WriteForwarder {
     private final ConsensusView consensus;
     private final PeerTransport peers;
     private final WriteQueues queues;
-    private final WriteConfig config;
+    private final WriteBatchConfig config;
     private final Executor completions;
     private final BiConsumer<PendingWrite, @Nullable Throwable> onFailure;
     private final Queue<Batch> inFlight = new ConcurrentLinkedQueue<>();
@@ -35,7 +35,7 @@ final class WriteForwarder {
             ConsensusView consensus,
             PeerTransport peers,
             WriteQueues queues,
-            WriteConfig config,
+            WriteBatchConfig config,
             Executor completions,
             BiConsumer<PendingWrite, @Nullable Throwable> onFailure) {
         this.consensus = consensus;
@@ -96,7 +96,7 @@ final class WriteForwarder {
      */
     private boolean isBatching(long nowNanos) {
         for (Batch batch : inFlight) {
-            if (!batch.response().isDone() && nowNanos - batch.sentAtNanos() < WriteConfig.BATCH_DELAY_NANOS) {
+            if (!batch.response().isDone() && nowNanos - batch.sentAtNanos() < WriteBatchConfig.BATCH_DELAY_NANOS) {
                 return true;
             }
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WritePath implements CommandSubmitter {
     /** Polling interval while writes are queued, because nothing signals the end of their batching delay. */
-    private static final long POLL_NANOS = WriteConfig.BATCH_DELAY_NANOS / 2;
+    private static final long POLL_NANOS = WriteBatchConfig.BATCH_DELAY_NANOS / 2;
 
     /** Polling interval of an idle follower. Only a safety net, because writes and leader changes wake the thread. */
     private static final long FOLLOWER_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
@@ -46,7 +46,7 @@ public final class WritePath implements CommandSubmitter {
     private final ScheduledExecutorService timer;
     private final DeadlineTracker deadlines;
     private final EventLoopLookup loops;
-    private final WriteConfig config;
+    private final WriteBatchConfig config;
     private volatile boolean stopping;
 
     public WritePath(
@@ -55,7 +55,7 @@ public final class WritePath implements CommandSubmitter {
             PeerTransport peers,
             ViewPublisher views,
             List<LeaderTask> tasks,
-            WriteConfig config,
+            WriteBatchConfig config,
             Clock clock,
             ScheduledExecutorService timer,
             Executor completions,

@@ -55,9 +55,9 @@ public final class DiskMonitor {
     private final Clock clock;
     private final Executor blockingExecutor;
 
-    private final BacklogTracker log = new BacklogTracker();
-    private final BacklogTracker votes = new BacklogTracker();
-    private final BacklogTracker polls = new BacklogTracker();
+    private final DiskBacklogTracker log = new DiskBacklogTracker();
+    private final DiskBacklogTracker votes = new DiskBacklogTracker();
+    private final DiskBacklogTracker polls = new DiskBacklogTracker();
     private final AtomicLong pollsDone = new AtomicLong();
     private final SortedSet<String> ahead = new TreeSet<>();
     private volatile DiskProgress lastProgress = DiskProgress.NONE;

@@ -54,7 +54,7 @@ public final class RedundantFile {
     }
 
     /** Returns the content like {@link #read}, and rewrites both copies unless both are intact and equal. */
-    public Optional<Properties> recover(RepairRecorder repairs) throws IOException {
+    public Optional<Properties> recover(StorageRepairRecorder repairs) throws IOException {
         Optional<Properties> content = read();
         Optional<Properties> first = ChecksummedProperties.read(file);
         Optional<Properties> second = ChecksummedProperties.read(copy);
@@ -66,7 +66,7 @@ public final class RedundantFile {
         write(content.get());
         if (isFirstDamaged || isSecondDamaged) {
             repairs.record(
-                    RepairRecorder.Kind.METADATA,
+                    StorageRepairRecorder.Kind.METADATA,
                     "Restored the damaged or missing file %s from %s"
                             .formatted(isFirstDamaged ? file : copy, (isFirstDamaged ? copy : file).getFileName()));
         }

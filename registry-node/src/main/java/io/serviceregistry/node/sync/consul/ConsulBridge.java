@@ -9,8 +9,8 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.sync.Reconciler;
-import io.serviceregistry.node.sync.bridge.BridgeLog;
-import io.serviceregistry.node.sync.bridge.LocalRegistry;
+import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
+import io.serviceregistry.node.sync.bridge.BridgeStepLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,16 +29,16 @@ public final class ConsulBridge {
 
     private final ConsulAgentClient agent;
     private final ConsulCatalogCache catalogs;
-    private final LocalRegistry registry;
+    private final BridgeRegistryAccess registry;
     private final Reconciler<InstanceKey, InstanceSpec, ConsulInstance> imports;
     private final Reconciler<ConsulExporter.Location, ConsulInstance, String> exports;
-    private final BridgeLog log = new BridgeLog();
+    private final BridgeStepLogger log = new BridgeStepLogger();
     private final List<String> problems = new ArrayList<>();
     private @Nullable RemoteConsulCatalog lastRead;
     private List<String> syncedIndexes = List.of();
     private long syncedRevision;
 
-    public ConsulBridge(ServerUrl url, ConsulCatalogCache catalogs, LocalRegistry registry) {
+    public ConsulBridge(ServerUrl url, ConsulCatalogCache catalogs, BridgeRegistryAccess registry) {
         this.agent = new ConsulAgentClient(ExternalHttpClient.forConsul(url));
         this.catalogs = catalogs;
         this.registry = registry;
@@ -78,6 +78,7 @@ public final class ConsulBridge {
     }
 
     private ConsulCatalog localCatalog() {
-        return LocalRegistry.await(catalogs.readForWrite(ApiCaller.INTERNAL)).catalog();
+        return BridgeRegistryAccess.await(catalogs.readForWrite(ApiCaller.INTERNAL))
+                .catalog();
     }
 }

@@ -10,8 +10,8 @@ import io.serviceregistry.node.protocol.consul.ConsulResponses;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
-import io.serviceregistry.node.sync.Inventory;
 import io.serviceregistry.node.sync.Reconciler;
+import io.serviceregistry.node.sync.SyncInventory;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
@@ -37,24 +37,24 @@ final class ConsulExporter implements Reconciler.Adapter<ConsulExporter.Location
     private final ConsulCatalog local;
     private final RemoteConsulCatalog remote;
     private final String clusterId;
-    private final Inventory<Location, ConsulInstance> source;
+    private final SyncInventory<Location, ConsulInstance> source;
 
     ConsulExporter(ConsulCatalog local, RemoteConsulCatalog remote, String clusterId) {
         this.local = local;
         this.remote = remote;
         this.clusterId = clusterId;
-        this.source = Inventory.of(
+        this.source = SyncInventory.of(
                 local.all().filter(ConsulExporter::isExportable), this::location, ConsulExporter::isCopy, null);
     }
 
     @Override
-    public Inventory<Location, ConsulInstance> source() {
+    public SyncInventory<Location, ConsulInstance> source() {
         return source;
     }
 
     @Override
-    public Inventory<Location, String> target() {
-        return new Inventory<>(Map.of(), remote.copies, key -> {
+    public SyncInventory<Location, String> target() {
+        return new SyncInventory<>(Map.of(), remote.copies, key -> {
             ConsulInstance original = source.originals().get(key);
             return original != null && remote.failedServices.contains(original.name());
         });

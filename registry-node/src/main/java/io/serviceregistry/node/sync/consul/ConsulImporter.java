@@ -10,10 +10,11 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.protocol.consul.ConsulRegistrationHandler;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
-import io.serviceregistry.node.sync.Inventory;
 import io.serviceregistry.node.sync.Reconciler;
-import io.serviceregistry.node.sync.bridge.LocalRegistry;
+import io.serviceregistry.node.sync.SyncInventory;
+import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +28,11 @@ import java.util.function.Consumer;
  * in Consul, and suspects data loss while the marker is missing.
  */
 record ConsulImporter(
-        RemoteConsulCatalog remote, ConsulCatalog local, LocalRegistry registry, Consumer<String> problems)
+        RemoteConsulCatalog remote, ConsulCatalog local, BridgeRegistryAccess registry, Consumer<String> problems)
         implements Reconciler.Adapter<InstanceKey, InstanceSpec, ConsulInstance> {
     @Override
-    public Inventory<InstanceKey, InstanceSpec> source() {
-        return Inventory.of(
+    public SyncInventory<InstanceKey, InstanceSpec> source() {
+        return SyncInventory.of(
                 remote.originals.stream()
                         .map(original ->
                                 original.toDraft(local.namespace(), true).build()),
@@ -42,8 +43,8 @@ record ConsulImporter(
     }
 
     @Override
-    public Inventory<InstanceKey, ConsulInstance> target() {
-        return Inventory.of(
+    public SyncInventory<InstanceKey, ConsulInstance> target() {
+        return SyncInventory.of(
                 local.all(), ConsulInstance::key, each -> each.document().copied(), null);
     }
 

@@ -12,7 +12,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
-import io.serviceregistry.node.sync.bridge.LocalRegistry;
+import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.time.Duration;
@@ -39,12 +39,12 @@ final class RemoteConsulCatalog {
     final Set<String> failedServices = new HashSet<>();
 
     private final ConsulAgentClient agent;
-    private final LocalRegistry registry;
+    private final BridgeRegistryAccess registry;
     private final long readAtNanos;
     private boolean written;
 
     /** Reads the whole catalog. Throws {@link IOException} if Consul is unreachable. */
-    RemoteConsulCatalog(ConsulAgentClient agent, LocalRegistry registry) throws IOException {
+    RemoteConsulCatalog(ConsulAgentClient agent, BridgeRegistryAccess registry) throws IOException {
         this.agent = agent;
         this.registry = registry;
         JsonNode names = agent.get("catalog/services").json();

@@ -4,8 +4,8 @@ import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -16,8 +16,8 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry.Name;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.sync.Backoff;
-import io.serviceregistry.node.sync.bridge.BridgeLog;
-import io.serviceregistry.node.sync.bridge.LocalRegistry;
+import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
+import io.serviceregistry.node.sync.bridge.BridgeStepLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,15 +55,15 @@ public final class EurekaBridge {
     private final String server;
     private final EurekaPeerClient peer;
     private final String namespace;
-    private final LocalRegistry registry;
-    private final BridgeLog log = new BridgeLog();
+    private final BridgeRegistryAccess registry;
+    private final BridgeStepLogger log = new BridgeStepLogger();
     private final BlockingQueue<EurekaListEntry> pendingForwards = new LinkedBlockingQueue<>(MAX_PENDING_FORWARDS);
     private long term;
     private @Nullable EurekaExporter exporter;
     private boolean imported;
     private @Nullable Backoff importBackoff;
 
-    public EurekaBridge(ServerUrl url, String namespace, LocalRegistry registry) {
+    public EurekaBridge(ServerUrl url, String namespace, BridgeRegistryAccess registry) {
         this.server = "Eureka at " + url;
         this.peer = EurekaPeerClient.of(url);
         this.namespace = namespace;
@@ -107,7 +107,7 @@ public final class EurekaBridge {
 
     /** Exports changes and due heartbeats. A new leader also cancels recently removed instances, which the previous one may have missed. */
     private List<String> export() throws IOException {
-        NamespaceView view = view();
+        AuthorizedNamespaceView view = view();
         EurekaExporter current = exporter == null
                 ? new EurekaExporter(
                         peer, registry, recentlyChanged(view).values().stream().filter(EurekaListEntry::isLocal))
@@ -148,7 +148,7 @@ public final class EurekaBridge {
      * neither replaces instances nor restores recently removed ones.
      */
     private void importBatch(Map<InstanceKey, EurekaInstance> batch, List<String> skipped) throws IOException {
-        NamespaceView view = view();
+        AuthorizedNamespaceView view = view();
         Set<Name> recent = recentlyChanged(view).keySet();
         batch.keySet().removeIf(key -> view.from().view().find(key).isPresent() || recent.contains(Name.of(key)));
         RegistrationOperations registrations = registry.operations().registrations();
@@ -170,15 +170,15 @@ public final class EurekaBridge {
     }
 
     /** Blocks for a linearizable view of the namespace, so that a partitioned leader never replicates stale data. */
-    private NamespaceView view() {
-        return LocalRegistry.await(registry.operations()
+    private AuthorizedNamespaceView view() {
+        return BridgeRegistryAccess.await(registry.operations()
                 .discovery()
                 .catalog()
-                .namespace(ApiCaller.INTERNAL, namespace, ReadParameters.LINEARIZABLE));
+                .namespace(ApiCaller.INTERNAL, namespace, ReadConsistencyParameters.LINEARIZABLE));
     }
 
     /** Returns the previous versions of the instances that were recently changed or removed. */
-    private static Map<Name, EurekaListEntry> recentlyChanged(NamespaceView view) {
+    private static Map<Name, EurekaListEntry> recentlyChanged(AuthorizedNamespaceView view) {
         return EurekaListEntry.previousVersions(
                 view.changesSince(view.from().state().timeMillis() - RECENT_MILLIS)
                         .changes());

@@ -5,15 +5,15 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.net.HttpURLConnection.HTTP_OK;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry.Name;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
-import io.serviceregistry.node.sync.Inventory;
 import io.serviceregistry.node.sync.Reconciler;
-import io.serviceregistry.node.sync.bridge.LocalRegistry;
+import io.serviceregistry.node.sync.SyncInventory;
+import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,14 +47,14 @@ final class EurekaExporter implements Reconciler.Adapter<Name, EurekaListEntry, 
     record SentInstance(EurekaListEntry listed, boolean confirmed, Set<Name> overriddenWith, long heartbeatAtNanos) {}
 
     private final EurekaPeerClient peer;
-    private final LocalRegistry registry;
+    private final BridgeRegistryAccess registry;
     private final Reconciler<Name, EurekaListEntry, SentInstance> reconciler;
     private final Map<Name, SentInstance> sent = new HashMap<>();
     private Map<Name, EurekaListEntry> all = Map.of();
     private SharedEurekaInstanceIds ids = new SharedEurekaInstanceIds(List.of());
 
     /** Creates an exporter. The {@code removed} instances will be cancelled on the server, unless they have been registered again. */
-    EurekaExporter(EurekaPeerClient peer, LocalRegistry registry, Stream<EurekaListEntry> removed) {
+    EurekaExporter(EurekaPeerClient peer, BridgeRegistryAccess registry, Stream<EurekaListEntry> removed) {
         this.peer = peer;
         this.registry = registry;
         this.reconciler = new Reconciler<>(registry.clock());
@@ -62,7 +62,7 @@ final class EurekaExporter implements Reconciler.Adapter<Name, EurekaListEntry, 
     }
 
     /** Sets the registry's state for the following calls. */
-    void update(NamespaceView view) {
+    void update(AuthorizedNamespaceView view) {
         all = EurekaListEntry.byName(view.instances(any -> true));
         ids = new SharedEurekaInstanceIds(all.values());
         sent.values().removeIf(last -> !all.containsKey(last.listed().name()) && isOverdue(last, CANCEL_TIMEOUT));
@@ -73,7 +73,7 @@ final class EurekaExporter implements Reconciler.Adapter<Name, EurekaListEntry, 
     }
 
     /** Sends the current state of these instances, or their cancellation, even if they are copies. Returns the rejections. */
-    List<String> forward(List<EurekaListEntry> changed, NamespaceView view) throws IOException {
+    List<String> forward(List<EurekaListEntry> changed, AuthorizedNamespaceView view) throws IOException {
         update(view);
         List<String> rejections =
                 register(changed.stream().filter(each -> !each.deleted()).map(EurekaListEntry::name));
@@ -126,13 +126,13 @@ final class EurekaExporter implements Reconciler.Adapter<Name, EurekaListEntry, 
     }
 
     @Override
-    public Inventory<Name, EurekaListEntry> source() {
-        return Inventory.of(all.values().stream(), EurekaListEntry::name, listed -> !listed.isLocal(), null);
+    public SyncInventory<Name, EurekaListEntry> source() {
+        return SyncInventory.of(all.values().stream(), EurekaListEntry::name, listed -> !listed.isLocal(), null);
     }
 
     @Override
-    public Inventory<Name, SentInstance> target() {
-        return new Inventory<>(Map.of(), sent, null);
+    public SyncInventory<Name, SentInstance> target() {
+        return new SyncInventory<>(Map.of(), sent, null);
     }
 
     @Override

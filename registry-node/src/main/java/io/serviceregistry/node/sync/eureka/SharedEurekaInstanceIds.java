@@ -1,6 +1,6 @@
 package io.serviceregistry.node.sync.eureka;
 
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
 import java.util.Collection;
@@ -37,7 +37,7 @@ final class SharedEurekaInstanceIds {
 
     /** Returns true if an override keeps the instance out of service. Parses the stored document only if the instance is not up. */
     static boolean isDisabledByOverride(EurekaListEntry listed) {
-        return (listed.view().override() != null || listed.instance().spec().status() != DeclaredStatus.UP)
+        return (listed.view().override() != null || listed.instance().spec().status() != DeclaredInstanceStatus.UP)
                 && listed.toEureka().override() != EurekaStatus.UNKNOWN;
     }
 

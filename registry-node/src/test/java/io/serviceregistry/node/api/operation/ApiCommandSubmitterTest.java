@@ -9,10 +9,10 @@ import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
-import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.CommandResult;
@@ -59,7 +59,12 @@ class ApiCommandSubmitterTest {
     void keepsTheCallersRequestIdOrGeneratesOne() {
         RequestId own = new RequestId("client", 3, 2, 0);
         submissions
-                .submit(CALLER, ApiAction.REGISTER, WritePriority.REGISTRATION, own, Fixtures.register("payments/i-1"))
+                .submit(
+                        CALLER,
+                        ApiRequestKind.REGISTER,
+                        WritePriority.REGISTRATION,
+                        own,
+                        Fixtures.register("payments/i-1"))
                 .join();
         assertThat(log.last().command().request()).isEqualTo(own);
 
@@ -85,11 +90,15 @@ class ApiCommandSubmitterTest {
                 admission);
         for (int i = 0; i < 4; i++) {
             var unused = slowly.submit(
-                    CALLER, ApiAction.REGISTER, WritePriority.REGISTRATION, null, Fixtures.register("payments/i-" + i));
+                    CALLER,
+                    ApiRequestKind.REGISTER,
+                    WritePriority.REGISTRATION,
+                    null,
+                    Fixtures.register("payments/i-" + i));
         }
         slow.completeExceptionally(new NotProposedException(NotProposedException.Reason.OVERLOADED));
         var unused = slowly.submit(
-                CALLER, ApiAction.REGISTER, WritePriority.REGISTRATION, null, Fixtures.register("payments/i-4"));
+                CALLER, ApiRequestKind.REGISTER, WritePriority.REGISTRATION, null, Fixtures.register("payments/i-4"));
 
         assertThat(proposed)
                 .extracting(command -> request(command).lowestPending())
@@ -98,8 +107,9 @@ class ApiCommandSubmitterTest {
 
     @Test
     void rejectsACommandAboveTheFeatureLevel() {
-        SetOverride command = Fixtures.override(Fixtures.zone("a"), DeclaredStatus.DOWN);
-        assertThatThrownBy(() -> submissions.submit(CALLER, ApiAction.OVERRULE, WritePriority.LEAVE, null, command))
+        SetOverride command = Fixtures.override(Fixtures.zone("a"), DeclaredInstanceStatus.DOWN);
+        assertThatThrownBy(
+                        () -> submissions.submit(CALLER, ApiRequestKind.OVERRULE, WritePriority.LEAVE, null, command))
                 .isInstanceOf(FeatureLevelRequiredException.class)
                 .hasMessage("the request needs feature level 2, and the cluster is at level 1:"
                         + " a member runs an older version, or has not reported its version yet");
@@ -107,7 +117,7 @@ class ApiCommandSubmitterTest {
 
         log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));
         submissions
-                .submit(CALLER, ApiAction.OVERRULE, WritePriority.LEAVE, null, command)
+                .submit(CALLER, ApiRequestKind.OVERRULE, WritePriority.LEAVE, null, command)
                 .join();
         assertThat(log.submitted()).hasSize(1);
     }
@@ -118,7 +128,7 @@ class ApiCommandSubmitterTest {
         assertThatThrownBy(() -> submissions
                         .submit(
                                 CALLER,
-                                ApiAction.REGISTER,
+                                ApiRequestKind.REGISTER,
                                 WritePriority.REGISTRATION,
                                 null,
                                 Fixtures.registerIfAbsent("payments/i-1"))
@@ -155,8 +165,8 @@ class ApiCommandSubmitterTest {
                 log.views(),
                 budget -> confirmation,
                 (caller, action) -> {});
-        Supplier<CompletableFuture<?>> unauthorized = () ->
-                control.authorizeInAdvance(control.admit(CALLER, ApiAction.GRANT, RequiredPermission.MANAGE_GRANTS));
+        Supplier<CompletableFuture<?>> unauthorized = () -> control.authorizeInAdvance(
+                control.admit(CALLER, ApiRequestKind.GRANT, RequiredPermission.MANAGE_GRANTS));
 
         assertThat(Stream.generate(unauthorized).limit(AdmissionControl.MAX_PENDING_DENIALS))
                 .noneMatch(CompletableFuture::isDone);
@@ -168,7 +178,7 @@ class ApiCommandSubmitterTest {
 
     private void submit(String path) {
         submissions
-                .submit(CALLER, ApiAction.REGISTER, WritePriority.REGISTRATION, null, Fixtures.register(path))
+                .submit(CALLER, ApiRequestKind.REGISTER, WritePriority.REGISTRATION, null, Fixtures.register(path))
                 .join();
     }
 

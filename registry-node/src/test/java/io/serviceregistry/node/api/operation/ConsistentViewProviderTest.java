@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -36,7 +36,7 @@ class ConsistentViewProviderTest {
     @Test
     void linearizableReadUsesTheViewOfTheBarrier() {
         CatalogView early = log.views().current();
-        CompletableFuture<ReadView> read = consistency.view(ReadParameters.LINEARIZABLE, TIMEOUT);
+        CompletableFuture<AuthorizedReadView> read = consistency.view(ReadConsistencyParameters.LINEARIZABLE, TIMEOUT);
         assertThat(read).isNotDone();
         assertThat(consistency.waiting()).isEqualTo(1);
         assertThat(consistency.reads(Level.LINEARIZABLE)).isEqualTo(1);
@@ -55,7 +55,7 @@ class ConsistentViewProviderTest {
         long revision = log.views().current().image().revision();
         assertThat(read(Level.AT_LEAST, revision, 0)).isDone();
 
-        CompletableFuture<ReadView> next = read(Level.AT_LEAST, revision + 1, 0);
+        CompletableFuture<AuthorizedReadView> next = read(Level.AT_LEAST, revision + 1, 0);
         assertThat(next).isNotDone();
         log.change(registry -> registry.register("payments/i-2"));
         assertThat(next.join().state().revision()).isEqualTo(revision + 1);
@@ -63,8 +63,8 @@ class ConsistentViewProviderTest {
 
     @Test
     void atLeastReadTimesOutIfTheRevisionIsNotReached() {
-        CompletableFuture<ReadView> read =
-                consistency.view(new ReadParameters(Level.AT_LEAST, 1_000, 0), Duration.ofMillis(20));
+        CompletableFuture<AuthorizedReadView> read =
+                consistency.view(new ReadConsistencyParameters(Level.AT_LEAST, 1_000, 0), Duration.ofMillis(20));
         assertThatThrownBy(read::join)
                 .hasCauseInstanceOf(NotFreshEnoughException.class)
                 .hasMessageContaining("timed out waiting for revision 1000");
@@ -101,17 +101,17 @@ class ConsistentViewProviderTest {
                     return OptionalLong.of(3);
                 },
                 timer);
-        ReadView read =
-                racing.view(new ReadParameters(Level.LOCAL, 0, 0), TIMEOUT).join();
+        AuthorizedReadView read = racing.view(new ReadConsistencyParameters(Level.LOCAL, 0, 0), TIMEOUT)
+                .join();
         assertThat(read.state().revision()).isGreaterThan(old.image().revision());
     }
 
     @Test
     void limitsTheNumberOfWaitingReads() {
         for (int i = 0; i < ConsistentViewProvider.MAX_WAITING; i++) {
-            var unused = consistency.view(ReadParameters.LINEARIZABLE, TIMEOUT);
+            var unused = consistency.view(ReadConsistencyParameters.LINEARIZABLE, TIMEOUT);
         }
-        ReadParameters ahead = new ReadParameters(Level.AT_LEAST, 1_000, 0);
+        ReadConsistencyParameters ahead = new ReadConsistencyParameters(Level.AT_LEAST, 1_000, 0);
         assertThatThrownBy(() -> consistency.view(ahead, TIMEOUT).join())
                 .hasCauseInstanceOf(TooManyWaitingReadsException.class);
         assertThat(read(Level.LOCAL, 0, 0)).isDone();
@@ -120,7 +120,7 @@ class ConsistentViewProviderTest {
         assertThat(consistency.view(ahead, TIMEOUT)).isNotDone();
     }
 
-    private CompletableFuture<ReadView> read(Level level, long minRevision, long maxAgeMillis) {
-        return consistency.view(new ReadParameters(level, minRevision, maxAgeMillis), TIMEOUT);
+    private CompletableFuture<AuthorizedReadView> read(Level level, long minRevision, long maxAgeMillis) {
+        return consistency.view(new ReadConsistencyParameters(level, minRevision, maxAgeMillis), TIMEOUT);
     }
 }

@@ -13,9 +13,9 @@ import io.serviceregistry.node.api.operation.DiscoveryOperations.ServicesResult;
 import io.serviceregistry.node.api.operation.DiscoveryQuery.PageRequest;
 import io.serviceregistry.node.api.operation.DiscoveryQuery.PreferredZone;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.view.ReadView;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -79,8 +79,8 @@ class DiscoveryOperationsTest {
     void emptyResultReportsThatAllAreDraining() {
         log.change(registry -> {
             registry.registerMany("payments", 2, TTL_MILLIS, 60_000);
-            registry.apply(Fixtures.updateStatus("payments/i-0", 0, DeclaredStatus.DRAINING));
-            registry.apply(Fixtures.updateStatus("payments/i-1", 0, DeclaredStatus.OUT_OF_SERVICE));
+            registry.apply(Fixtures.updateStatus("payments/i-0", 0, DeclaredInstanceStatus.DRAINING));
+            registry.apply(Fixtures.updateStatus("payments/i-1", 0, DeclaredInstanceStatus.OUT_OF_SERVICE));
         });
         SelectedInstances lookup = discover("payments", HealthFilter.HEALTHY);
         assertThat(lookup.emptyReason()).contains(EmptyReason.ALL_DRAINING);
@@ -92,8 +92,8 @@ class DiscoveryOperationsTest {
     void emptyResultReportsThatAllAreFilteredOut() {
         log.change(registry -> {
             registry.registerMany("payments", 2, TTL_MILLIS, 60_000);
-            registry.apply(Fixtures.updateStatus("payments/i-0", 0, DeclaredStatus.DRAINING));
-            registry.apply(Fixtures.updateStatus("payments/i-1", 0, DeclaredStatus.DOWN));
+            registry.apply(Fixtures.updateStatus("payments/i-0", 0, DeclaredInstanceStatus.DRAINING));
+            registry.apply(Fixtures.updateStatus("payments/i-1", 0, DeclaredInstanceStatus.DOWN));
         });
         assertThat(discover("payments", HealthFilter.HEALTHY).emptyReason()).contains(EmptyReason.FILTERED_OUT);
     }
@@ -104,7 +104,7 @@ class DiscoveryOperationsTest {
             registry.registerMany("payments", 3, TTL_MILLIS, 60_000);
             registry.apply(Fixtures.updateMetadata("payments/i-1", 0, "version", "2"));
             registry.apply(Fixtures.updateMetadata("payments/i-2", 0, "version", "2"));
-            registry.apply(Fixtures.updateStatus("payments/i-2", 0, DeclaredStatus.DRAINING));
+            registry.apply(Fixtures.updateStatus("payments/i-2", 0, DeclaredInstanceStatus.DRAINING));
         });
         assertThat(ids(discover("payments", HealthFilter.HEALTHY, "version=2"))).containsExactly("i-1");
         assertThat(ids(discover("payments", HealthFilter.ALL, "version=2"))).containsExactly("i-1", "i-2");
@@ -119,7 +119,7 @@ class DiscoveryOperationsTest {
         log.change(registry -> {
             registry.registerMany("payments", 2, TTL_MILLIS, 60_000);
             registry.apply(Fixtures.updateMetadata("payments/i-1", 0, "version", "2"));
-            registry.apply(Fixtures.updateStatus("payments/i-1", 0, DeclaredStatus.DRAINING));
+            registry.apply(Fixtures.updateStatus("payments/i-1", 0, DeclaredInstanceStatus.DRAINING));
         });
         assertThat(discover("payments", HealthFilter.HEALTHY, "version=2").emptyReason())
                 .contains(EmptyReason.ALL_DRAINING);
@@ -188,7 +188,7 @@ class DiscoveryOperationsTest {
             registry.advance(4_000);
         });
         ServiceResult lookup = lookup("payments", HealthFilter.HEALTHY, "");
-        ReadView from = lookup.from();
+        AuthorizedReadView from = lookup.from();
         assertThat(from.leaseOf(selection(lookup).instances().get(0).instance()).map(from::remainingMillis))
                 .contains(OptionalLong.of(TTL_MILLIS - 4_000));
     }
@@ -216,7 +216,7 @@ class DiscoveryOperationsTest {
     void summaryCountsByStatus() {
         log.change(registry -> {
             registry.registerMany("payments", 3, TTL_MILLIS, 60_000);
-            registry.apply(Fixtures.updateStatus("payments/i-0", 0, DeclaredStatus.DOWN));
+            registry.apply(Fixtures.updateStatus("payments/i-0", 0, DeclaredInstanceStatus.DOWN));
         });
         assertThat(services(0, "").services()).singleElement().satisfies(summary -> {
             assertThat(summary.counts()).isEqualTo(Map.of(EffectiveStatus.UP, 2, EffectiveStatus.DOWN, 1));
@@ -230,8 +230,8 @@ class DiscoveryOperationsTest {
     @Test
     void rejectsReadsUntilTheNodeHasCaughtUp() {
         readiness.notReady(Optional.of("3 of 10 entries applied"));
-        for (ReadParameters.Level level : ReadParameters.Level.values()) {
-            ReadParameters read = new ReadParameters(level, 0, 0);
+        for (ReadConsistencyParameters.Level level : ReadConsistencyParameters.Level.values()) {
+            ReadConsistencyParameters read = new ReadConsistencyParameters(level, 0, 0);
             assertThatThrownBy(() -> discovery.discover(CALLER, query("payments", HealthFilter.ALL, "", read)))
                     .isInstanceOf(NotServingException.class)
                     .hasMessage("3 of 10 entries applied");
@@ -241,8 +241,8 @@ class DiscoveryOperationsTest {
     @Test
     void aDivergedNodeRejectsReadsAtEveryConsistencyLevel() {
         readiness.diverges("the state differs");
-        for (ReadParameters.Level level : ReadParameters.Level.values()) {
-            ReadParameters read = new ReadParameters(level, 0, 0);
+        for (ReadConsistencyParameters.Level level : ReadConsistencyParameters.Level.values()) {
+            ReadConsistencyParameters read = new ReadConsistencyParameters(level, 0, 0);
             assertThatThrownBy(() -> discovery.discover(CALLER, query("payments", HealthFilter.ALL, "", read)))
                     .isInstanceOfSatisfying(
                             NotServingException.class,
@@ -258,8 +258,8 @@ class DiscoveryOperationsTest {
                 CatalogSources.of(
                         new ConsistentViewProvider(budget -> barrier, log.views(), OptionalLong::empty, timer),
                         AuthFixtures.open(readiness)));
-        CompletableFuture<ServiceResult> lookup =
-                waiting.discover(CALLER, query("payments", HealthFilter.ALL, "", ReadParameters.LINEARIZABLE));
+        CompletableFuture<ServiceResult> lookup = waiting.discover(
+                CALLER, query("payments", HealthFilter.ALL, "", ReadConsistencyParameters.LINEARIZABLE));
 
         readiness.diverges("the state differs");
         barrier.complete(log.views().current());
@@ -286,7 +286,7 @@ class DiscoveryOperationsTest {
                 "",
                 new PreferredZone(zone, minInZone),
                 PageRequest.ALL,
-                ReadParameters.LINEARIZABLE);
+                ReadConsistencyParameters.LINEARIZABLE);
         return selection(discovery.discover(CALLER, query).join());
     }
 
@@ -301,18 +301,19 @@ class DiscoveryOperationsTest {
 
     private ServiceResult lookup(String service, HealthFilter filter, String selector) {
         return discovery
-                .discover(CALLER, query(service, filter, selector, ReadParameters.LINEARIZABLE))
+                .discover(CALLER, query(service, filter, selector, ReadConsistencyParameters.LINEARIZABLE))
                 .join();
     }
 
-    private static DiscoveryQuery query(String service, HealthFilter filter, String selector, ReadParameters read) {
+    private static DiscoveryQuery query(
+            String service, HealthFilter filter, String selector, ReadConsistencyParameters read) {
         return new DiscoveryQuery(
                 Fixtures.service(service), filter, selector, PreferredZone.NONE, PageRequest.ALL, read);
     }
 
     private ServicesResult services(int pageSize, String token) {
         return discovery
-                .services(CALLER, "default", pageSize, token, ReadParameters.LINEARIZABLE)
+                .services(CALLER, "default", pageSize, token, ReadConsistencyParameters.LINEARIZABLE)
                 .join();
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.operation.NamespaceLister.Page;
 import io.serviceregistry.node.api.operation.NamespaceLister.Summary;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -45,7 +45,7 @@ class NamespaceListerTest {
             registry.register("orders/i-1");
             registry.register("payments/i-1");
             registry.register("payments/i-2");
-            registry.apply(Fixtures.updateStatus("payments/i-2", 0, DeclaredStatus.DOWN));
+            registry.apply(Fixtures.updateStatus("payments/i-2", 0, DeclaredInstanceStatus.DOWN));
             registry.register(Fixtures.register(in("staging")));
         });
         assertThat(page(0, "").namespaces())
@@ -69,7 +69,11 @@ class NamespaceListerTest {
     }
 
     private Page page(int size, String token) {
-        return list.page(AuthFixtures.anonymous(Duration.ofSeconds(5)), size, token, ReadParameters.LINEARIZABLE)
+        return list.page(
+                        AuthFixtures.anonymous(Duration.ofSeconds(5)),
+                        size,
+                        token,
+                        ReadConsistencyParameters.LINEARIZABLE)
                 .join();
     }
 

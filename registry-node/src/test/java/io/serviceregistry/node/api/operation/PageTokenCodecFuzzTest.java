@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
@@ -57,7 +57,7 @@ class PageTokenCodecFuzzTest {
                         new RaiseFeatureLevel(1, FeatureLevel.NEWEST),
                         Fixtures.register("payments/i-1"),
                         Fixtures.register("payments/i-2"),
-                        Fixtures.override("payments/i-1", DeclaredStatus.DOWN))
+                        Fixtures.override("payments/i-1", DeclaredInstanceStatus.DOWN))
                 .forEach(command -> log.submit(
                                 WritePriority.LEAVE, LoggedCommand.internal(command), Duration.ofSeconds(1))
                         .join());
@@ -91,7 +91,7 @@ class PageTokenCodecFuzzTest {
         fuzz(
                 PageTokenCodec.ofHistory("test", 0, payments, ""),
                 position,
-                token -> history.page(CALLER, payments, "", 1, token, ReadParameters.LINEARIZABLE)
+                token -> history.page(CALLER, payments, "", 1, token, ReadConsistencyParameters.LINEARIZABLE)
                         .join());
     }
 
@@ -103,7 +103,7 @@ class PageTokenCodecFuzzTest {
                 PageTokenCodec.ofOverrides("test", ""),
                 "default\npayments\ni-0\n",
                 token -> overrides
-                        .page(CALLER, "", 1, token, ReadParameters.LINEARIZABLE)
+                        .page(CALLER, "", 1, token, ReadConsistencyParameters.LINEARIZABLE)
                         .join());
     }
 

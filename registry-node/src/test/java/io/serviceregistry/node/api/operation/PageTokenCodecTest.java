@@ -32,7 +32,7 @@ class PageTokenCodecTest {
 
     @Test
     void rejectsATokenOfAnotherQueryAndNamesTheParameters() {
-        InstanceCriteria criteria = criteria(HealthFilter.ALL, "a", 1);
+        InstanceSelectionCriteria criteria = criteria(HealthFilter.ALL, "a", 1);
         String token = instances("local", "payments", criteria, "x=1").after("i-1");
         assertThat(instances("local", "payments", criteria, "x=1").decode(token))
                 .isEqualTo("i-1");
@@ -74,12 +74,12 @@ class PageTokenCodecTest {
     }
 
     private static PageTokenCodec instances(
-            String clusterId, String service, InstanceCriteria criteria, String selector) {
+            String clusterId, String service, InstanceSelectionCriteria criteria, String selector) {
         return PageTokenCodec.ofInstances(clusterId, Fixtures.service(service), criteria, selector);
     }
 
-    private static InstanceCriteria criteria(HealthFilter filter, String zone, int minInZone) {
-        return new InstanceCriteria(filter, InstanceSelector.ALL, zone, minInZone);
+    private static InstanceSelectionCriteria criteria(HealthFilter filter, String zone, int minInZone) {
+        return new InstanceSelectionCriteria(filter, InstanceSelector.ALL, zone, minInZone);
     }
 
     private static void assertRejected(PageTokenCodec tokens, String token) {

@@ -8,7 +8,7 @@ import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.operation.RecentChangesReader.Page;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.replication.WritePriority;
@@ -49,7 +49,7 @@ class RecentChangesReaderTest {
         log.setListeners(changes -> hub.onChanges(List.of(changes), log.views().current()), hub::onReset);
         apply(Fixtures.register("payments/i-1"));
         apply(Fixtures.register("orders/i-1"));
-        apply(Fixtures.override("payments/i-1", DeclaredStatus.DOWN));
+        apply(Fixtures.override("payments/i-1", DeclaredInstanceStatus.DOWN));
         apply(Fixtures.deregister("orders/i-1", 0));
     }
 

@@ -8,7 +8,7 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations.Registered;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
@@ -44,7 +44,7 @@ class RegistrationOperationsTest {
         InstanceSpec spec = ((RegisterInstance) log.lastCommand()).spec();
         assertThat(spec.key()).isEqualTo(InstanceKey.of("default", "payments", "i-1"));
         assertThat(spec.weight()).isEqualTo(100);
-        assertThat(spec.status()).isEqualTo(DeclaredStatus.UP);
+        assertThat(spec.status()).isEqualTo(DeclaredInstanceStatus.UP);
         assertThat(spec.ttlMillis()).isEqualTo(15_000);
         assertThat(spec.removeAfterMillis()).isEqualTo(60_000);
         assertThat(registered.ttlMillis()).isEqualTo(15_000);
@@ -82,7 +82,8 @@ class RegistrationOperationsTest {
         "DRAINING, LEAVE",
         ", REGISTRATION"
     })
-    void prioritizesDrainingAndDeregistrationOverRegistration(@Nullable DeclaredStatus status, WritePriority lane) {
+    void prioritizesDrainingAndDeregistrationOverRegistration(
+            @Nullable DeclaredInstanceStatus status, WritePriority lane) {
         register(15_000, 60_000);
         UpdateInstance update = new UpdateInstance(Fixtures.key("payments/i-1"), 0, 0, status, null, null, 7);
         registrations.update(CALLER, null, update).join();

@@ -30,12 +30,12 @@ class SelectedInstancesPropertyTest {
         AtomicInteger spilledOver = new AtomicInteger();
         forRandomStates((view, random) -> {
             ServiceKey service = Fixtures.service(random.nextInt(2) == 0 ? "a" : "b");
-            InstanceCriteria anyZone = anyZone(random);
+            InstanceSelectionCriteria anyZone = anyZone(random);
             String zone = "zone-" + random.nextInt(3); // the third zone has no instances
             int min = 1 + random.nextInt(3);
             SelectedInstances all = SelectedInstances.of(view, service, anyZone);
             SelectedInstances chosen = SelectedInstances.of(
-                    view, service, new InstanceCriteria(anyZone.filter(), anyZone.selector(), zone, min));
+                    view, service, new InstanceSelectionCriteria(anyZone.filter(), anyZone.selector(), zone, min));
 
             List<InstanceView> inZone = all.instances().stream()
                     .filter(instance -> instance.instance().spec().zone().equals(zone))
@@ -57,7 +57,7 @@ class SelectedInstancesPropertyTest {
         AtomicInteger pages = new AtomicInteger();
         forRandomStates((view, random) -> {
             ServiceKey service = Fixtures.service(random.nextInt(2) == 0 ? "a" : "b");
-            InstanceCriteria choice = anyZone(random);
+            InstanceSelectionCriteria choice = anyZone(random);
             SelectedInstances all = SelectedInstances.of(view, service, choice);
             PageTokenCodec tokens = PageTokenCodec.ofInstances("local", service, choice, "");
             List<InstanceView> seen = new ArrayList<>();
@@ -99,9 +99,9 @@ class SelectedInstancesPropertyTest {
         });
     }
 
-    private static InstanceCriteria anyZone(SplittableRandom random) {
+    private static InstanceSelectionCriteria anyZone(SplittableRandom random) {
         String selector = SELECTORS.get(random.nextInt(SELECTORS.size()));
-        return InstanceCriteria.of(
+        return InstanceSelectionCriteria.of(
                 HealthFilter.values()[random.nextInt(3)], SelectorParser.parse("selector", selector));
     }
 

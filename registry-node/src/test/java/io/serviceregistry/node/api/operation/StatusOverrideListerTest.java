@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.operation.StatusOverrideLister.Page;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
@@ -53,7 +53,8 @@ class StatusOverrideListerTest {
 
     StatusOverrideListerTest() {
         log.change(registry -> registry.apply(new RaiseFeatureLevel(registry.term(), 2)));
-        SCOPES.forEach(scope -> log.change(registry -> registry.apply(Fixtures.override(scope, DeclaredStatus.DOWN))));
+        SCOPES.forEach(
+                scope -> log.change(registry -> registry.apply(Fixtures.override(scope, DeclaredInstanceStatus.DOWN))));
     }
 
     @AfterEach
@@ -106,7 +107,7 @@ class StatusOverrideListerTest {
                         namespace,
                         size,
                         token,
-                        new ReadParameters(Level.LINEARIZABLE, 0, 0))
+                        new ReadConsistencyParameters(Level.LINEARIZABLE, 0, 0))
                 .join();
     }
 

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.node.api.RecordingWrites;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.config.section.AuditConfig;
 import io.serviceregistry.node.config.section.AuthConfig;
@@ -68,7 +68,8 @@ class UnauthorizedReadTest {
     @ParameterizedTest
     @CsvSource({"AT_LEAST, 1000, 0", "LINEARIZABLE, 0, 0", "LOCAL, 0, 1"})
     void isDeniedWithoutWaitingForItsView(Level level, long minRevision, long maxAgeMillis) {
-        CompletableFuture<ReadView> read = backups.state(CALLER, new ReadParameters(level, minRevision, maxAgeMillis));
+        CompletableFuture<AuthorizedReadView> read =
+                backups.state(CALLER, new ReadConsistencyParameters(level, minRevision, maxAgeMillis));
         assertThat(views.waiting()).isZero();
 
         barrier.complete(log.views().current());
@@ -81,8 +82,9 @@ class UnauthorizedReadTest {
     void failuresBeforeAuthorizationCountTowardsTheCapOnAuditedDenials() throws IOException {
         barrier = CompletableFuture.failedFuture(AdmissionControl.stopping());
         for (int i = 0; i < 100; i++) {
-            assertThat(backups.state(CALLER, ReadParameters.LINEARIZABLE)).isCompletedExceptionally();
-            assertThat(backups.state(CALLER, new ReadParameters(Level.LOCAL, 0, 1)))
+            assertThat(backups.state(CALLER, ReadConsistencyParameters.LINEARIZABLE))
+                    .isCompletedExceptionally();
+            assertThat(backups.state(CALLER, new ReadConsistencyParameters(Level.LOCAL, 0, 1)))
                     .isCompletedExceptionally();
         }
         auth.audit().flush();

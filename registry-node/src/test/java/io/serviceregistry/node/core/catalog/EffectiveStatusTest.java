@@ -8,7 +8,7 @@ import static io.serviceregistry.node.testkit.Fixtures.key;
 import static io.serviceregistry.node.testkit.Fixtures.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.common.ChangeStamp;
+import io.serviceregistry.node.core.common.RevisionAndTime;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how lease expiry, status override, health checks and reported status combine into the effective status. */
 class EffectiveStatusTest {
-    private static final ChangeStamp THEN = new ChangeStamp(1, 1_000);
+    private static final RevisionAndTime THEN = new RevisionAndTime(1, 1_000);
 
     @Test
     void isTheReportedStatusByDefault() {
-        for (DeclaredStatus status : DeclaredStatus.values()) {
+        for (DeclaredInstanceStatus status : DeclaredInstanceStatus.values()) {
             assertThat(of(status, null)).isEqualTo(status.effective());
             assertThat(of(status, null, PASSING)).isEqualTo(status.effective());
         }
@@ -28,25 +28,28 @@ class EffectiveStatusTest {
 
     @Test
     void isDownWhenACheckIsCritical() {
-        for (DeclaredStatus status : DeclaredStatus.values()) {
+        for (DeclaredInstanceStatus status : DeclaredInstanceStatus.values()) {
             assertThat(of(status, null, PASSING, CRITICAL, WARNING)).isEqualTo(EffectiveStatus.DOWN);
         }
     }
 
     @Test
     void isWarnWhenTheInstanceIsUpAndACheckWarns() {
-        assertThat(of(DeclaredStatus.UP, null, PASSING, WARNING)).isEqualTo(EffectiveStatus.WARN);
-        assertThat(of(DeclaredStatus.DRAINING, null, WARNING)).isEqualTo(EffectiveStatus.DRAINING);
-        assertThat(of(DeclaredStatus.STARTING, null, WARNING)).isEqualTo(EffectiveStatus.STARTING);
+        assertThat(of(DeclaredInstanceStatus.UP, null, PASSING, WARNING)).isEqualTo(EffectiveStatus.WARN);
+        assertThat(of(DeclaredInstanceStatus.DRAINING, null, WARNING)).isEqualTo(EffectiveStatus.DRAINING);
+        assertThat(of(DeclaredInstanceStatus.STARTING, null, WARNING)).isEqualTo(EffectiveStatus.STARTING);
     }
 
     @Test
     void isOnlyMadeWorseByAnOverride() {
-        assertThat(of(DeclaredStatus.UP, DeclaredStatus.DRAINING, WARNING)).isEqualTo(EffectiveStatus.DRAINING);
-        assertThat(of(DeclaredStatus.UP, DeclaredStatus.UP, WARNING)).isEqualTo(EffectiveStatus.WARN);
-        assertThat(of(DeclaredStatus.UP, DeclaredStatus.DRAINING, CRITICAL)).isEqualTo(EffectiveStatus.DOWN);
-        for (DeclaredStatus reported : DeclaredStatus.values()) {
-            for (DeclaredStatus override : DeclaredStatus.values()) {
+        assertThat(of(DeclaredInstanceStatus.UP, DeclaredInstanceStatus.DRAINING, WARNING))
+                .isEqualTo(EffectiveStatus.DRAINING);
+        assertThat(of(DeclaredInstanceStatus.UP, DeclaredInstanceStatus.UP, WARNING))
+                .isEqualTo(EffectiveStatus.WARN);
+        assertThat(of(DeclaredInstanceStatus.UP, DeclaredInstanceStatus.DRAINING, CRITICAL))
+                .isEqualTo(EffectiveStatus.DOWN);
+        for (DeclaredInstanceStatus reported : DeclaredInstanceStatus.values()) {
+            for (DeclaredInstanceStatus override : DeclaredInstanceStatus.values()) {
                 assertThat(of(reported, override))
                         .isGreaterThanOrEqualTo(reported.effective())
                         .isGreaterThanOrEqualTo(override.effective())
@@ -57,8 +60,8 @@ class EffectiveStatusTest {
 
     @Test
     void leaseExpiryTakesPrecedence() {
-        for (DeclaredStatus reported : DeclaredStatus.values()) {
-            for (DeclaredStatus override : DeclaredStatus.values()) {
+        for (DeclaredInstanceStatus reported : DeclaredInstanceStatus.values()) {
+            for (DeclaredInstanceStatus override : DeclaredInstanceStatus.values()) {
                 Instance lapsed = instance(reported, List.of()).expired(THEN);
                 assertThat(EffectiveStatus.of(lapsed, override(override))).isEqualTo(EffectiveStatus.LAPSED);
             }
@@ -73,7 +76,7 @@ class EffectiveStatusTest {
     }
 
     private static EffectiveStatus of(
-            DeclaredStatus reported, @Nullable DeclaredStatus override, CheckStatus... checks) {
+            DeclaredInstanceStatus reported, @Nullable DeclaredInstanceStatus override, CheckStatus... checks) {
         List<HealthCheck> named = new ArrayList<>();
         for (CheckStatus status : checks) {
             named.add(check("check-" + named.size(), status));
@@ -81,12 +84,12 @@ class EffectiveStatusTest {
         return EffectiveStatus.of(instance(reported, named), override == null ? null : override(override));
     }
 
-    private static Instance instance(DeclaredStatus reported, List<HealthCheck> checks) {
+    private static Instance instance(DeclaredInstanceStatus reported, List<HealthCheck> checks) {
         InstanceSpec spec = spec("payments/i-3").withStatus(reported).withChecks(checks);
         return Instance.registered(spec, 1, THEN, ChangeReason.REGISTERED);
     }
 
-    private static StatusOverride override(DeclaredStatus status) {
+    private static StatusOverride override(DeclaredInstanceStatus status) {
         return new StatusOverride(OverrideScope.of(key("payments/i-3")), status, "", "", StatusOverride.NEVER);
     }
 }

@@ -14,9 +14,9 @@ import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
@@ -36,7 +36,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -64,21 +64,21 @@ class AllCommandsTest {
                     key("payments/i-3"),
                     1,
                     2,
-                    DeclaredStatus.UP,
+                    DeclaredInstanceStatus.UP,
                     metadata("version", "1"),
                     List.of(check("disk", CheckStatus.PASSING)),
                     3),
-            new UpdateInstance(key("payments/i-3"), 1, 2, DeclaredStatus.UP, new TreeMap<>(), null, 3),
-            new UpdateInstance(key("payments/i-3"), 1, 2, DeclaredStatus.UP, null, List.of(), 3),
+            new UpdateInstance(key("payments/i-3"), 1, 2, DeclaredInstanceStatus.UP, new TreeMap<>(), null, 3),
+            new UpdateInstance(key("payments/i-3"), 1, 2, DeclaredInstanceStatus.UP, null, List.of(), 3),
             new DeregisterInstance(key("payments/i-3"), 1),
-            new ExpireLeases(1, List.of(new LeaseRef(1, 2), new LeaseRef(3, 4))),
+            new ExpireLeases(1, List.of(new LeaseExpiryCandidate(1, 2), new LeaseExpiryCandidate(3, 4))),
             new BeginTerm(1),
             new AdoptSettings(ClusterSettings.DEFAULT),
-            new SetOverride(OverrideScope.of(key("payments/i-3")), DeclaredStatus.DOWN, "why", "who", 1_000),
+            new SetOverride(OverrideScope.of(key("payments/i-3")), DeclaredInstanceStatus.DOWN, "why", "who", 1_000),
             new ClearOverride(OverrideScope.of(key("payments/i-3"))),
-            new SetOverride(OverrideScope.of(service("payments")), DeclaredStatus.DOWN, "why", "who", 1_000),
+            new SetOverride(OverrideScope.of(service("payments")), DeclaredInstanceStatus.DOWN, "why", "who", 1_000),
             new ClearOverride(OverrideScope.of(service("payments"))),
-            new SetOverride(zone("payments"), DeclaredStatus.DOWN, "why", "who", 1_000),
+            new SetOverride(zone("payments"), DeclaredInstanceStatus.DOWN, "why", "who", 1_000),
             new ClearOverride(zone("payments")),
             new ReleaseHold(service("payments")),
             new EndDue(1),
@@ -91,9 +91,9 @@ class AllCommandsTest {
             new SetClosed(true),
             Fixtures.register(spec("payments/i-3").toBuilder()
                     .checks(List.of(Fixtures.probed("ready", CheckStatus.PASSING, Fixtures.probe("/"), 5)))
-                    .origin(new InstanceOrigin("door", "{}"))
+                    .origin(new ProtocolSpecificData("door", "{}"))
                     .build()),
-            new UpdateInstance(key("payments/i-3"), 1, 2, null, null, null, 3, InstanceOrigin.NONE),
+            new UpdateInstance(key("payments/i-3"), 1, 2, null, null, null, 3, ProtocolSpecificData.NONE),
             new ReportCheck(key("payments/i-3"), 1, "ready", CheckStatus.PASSING, "ok", Fixtures.probe("/")),
             new RemoveCritical(1, List.of(2L, 4L)));
 

@@ -12,7 +12,7 @@ import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.lease.Lease;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.RandomLog;
 import io.serviceregistry.node.testkit.StateInvariants;
@@ -73,7 +73,7 @@ class BackupRestorerTest {
 
     @Test
     void existingLeasesStayValidAndNewLeaseIdsAreBumped() {
-        LeaseRef lease = old.register("payments/a");
+        LeaseExpiryCandidate lease = old.register("payments/a");
         old.advance(10_000); // most of the lease's TTL
         RegistryState restored = restored();
         CommandOutcome.Renewed renewed = (CommandOutcome.Renewed) apply(restored, null, Fixtures.renew(lease.id()));
@@ -105,9 +105,10 @@ class BackupRestorerTest {
 
     @Test
     void aClientThatRegisteredAfterTheBackupCanReclaimItsInstance() {
-        LeaseRef known = old.register("payments/a");
+        LeaseExpiryCandidate known = old.register("payments/a");
         StateImage backup = old.image();
-        LeaseRef lost = old.register("payments/a"); // re-registered after the backup, fencing the first lease
+        LeaseExpiryCandidate lost =
+                old.register("payments/a"); // re-registered after the backup, fencing the first lease
         RegistryState restored = new RegistryState(BackupRestorer.of(backup));
         CommandOutcome.Renewed unknown = (CommandOutcome.Renewed) apply(restored, null, Fixtures.renew(lost.id()));
         assertThat(unknown.unknown()).containsExactly(lost.id());

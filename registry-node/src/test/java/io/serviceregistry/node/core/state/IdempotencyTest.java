@@ -15,7 +15,7 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
@@ -63,7 +63,7 @@ class IdempotencyTest {
 
         @Test
         void getsTheSameRejectionEvenIfItWouldNowSucceed() {
-            LeaseRef current = registry.register(INSTANCE);
+            LeaseExpiryCandidate current = registry.register(INSTANCE);
             RequestId request = request("client", 1);
             ApplyResult first = registry.request(request, registerIfAbsent(INSTANCE));
             assertThat(first.result().outcome())
@@ -309,7 +309,7 @@ class IdempotencyTest {
 
         @Test
         void doesNotAffectRenewals() {
-            LeaseRef lease = small.register(INSTANCE);
+            LeaseExpiryCandidate lease = small.register(INSTANCE);
             for (int sequence = 1; sequence <= 4; sequence++) {
                 small.request(request("client", sequence), updateWeight(INSTANCE, lease.id(), sequence));
             }

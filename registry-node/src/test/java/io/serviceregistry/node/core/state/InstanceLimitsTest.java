@@ -8,7 +8,7 @@ import io.serviceregistry.node.core.cluster.AdoptSettings;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +21,7 @@ class InstanceLimitsTest {
 
     @Test
     void limitsTheInstancesPerService() {
-        LeaseRef first = registry.register("a/1");
+        LeaseExpiryCandidate first = registry.register("a/1");
         registry.register("a/2");
         assertThat(registry.apply(register("a/3")))
                 .isEqualTo(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_INSTANCES, 2));

@@ -8,7 +8,7 @@ import static io.serviceregistry.node.testkit.Fixtures.updateStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -17,7 +17,7 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -27,11 +27,11 @@ class InstanceOverrideTest {
     private static final String INSTANCE = "payments/i-3";
 
     private final StateMachineDriver registry = StateMachineDriver.started();
-    private final LeaseRef lease = registry.register(INSTANCE);
+    private final LeaseExpiryCandidate lease = registry.register(INSTANCE);
 
     @Test
     void makesTheStatusWorse() {
-        registry.apply(override(INSTANCE, DeclaredStatus.OUT_OF_SERVICE));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.OUT_OF_SERVICE));
         assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
         assertThat(registry.instance(INSTANCE).instance().reason()).isEqualTo(ChangeReason.OVERRIDDEN);
         assertThat(registry.healthy("payments")).isEmpty();
@@ -39,16 +39,16 @@ class InstanceOverrideTest {
 
     @Test
     void neverImprovesTheStatus() {
-        registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredStatus.DOWN));
-        registry.apply(override(INSTANCE, DeclaredStatus.UP));
+        registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredInstanceStatus.DOWN));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.UP));
         assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
-        registry.apply(override(INSTANCE, DeclaredStatus.DRAINING));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.DRAINING));
         assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
     }
 
     @Test
     void neverHidesLeaseExpiry() {
-        registry.apply(override(INSTANCE, DeclaredStatus.DRAINING));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.DRAINING));
         registry.advance(TTL_MILLIS);
         registry.expireAll();
         assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.LAPSED);
@@ -56,8 +56,8 @@ class InstanceOverrideTest {
 
     @Test
     void survivesUpdatesExpiryAndReregistration() {
-        registry.apply(override(INSTANCE, DeclaredStatus.OUT_OF_SERVICE));
-        registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredStatus.UP));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.OUT_OF_SERVICE));
+        registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredInstanceStatus.UP));
         assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.OUT_OF_SERVICE);
         registry.advance(TTL_MILLIS);
         registry.expireAll();
@@ -69,7 +69,7 @@ class InstanceOverrideTest {
 
     @Test
     void survivesDeregistrationAndAppliesToTheNextRegistration() {
-        registry.apply(override(INSTANCE, DeclaredStatus.OUT_OF_SERVICE));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.OUT_OF_SERVICE));
         registry.apply(deregister(INSTANCE, lease.id()));
         registry.restart();
         registry.register(INSTANCE);
@@ -78,7 +78,7 @@ class InstanceOverrideTest {
 
     @Test
     void canBeSetBeforeTheInstanceRegisters() {
-        registry.apply(override("orders/i-1", DeclaredStatus.DOWN));
+        registry.apply(override("orders/i-1", DeclaredInstanceStatus.DOWN));
         assertThat(registry.lastChanges()).isEmpty();
         registry.register("orders/i-1");
         assertThat(registry.status("orders/i-1")).isEqualTo(EffectiveStatus.DOWN);
@@ -86,23 +86,24 @@ class InstanceOverrideTest {
 
     @Test
     void isIdempotent() {
-        registry.apply(override(INSTANCE, DeclaredStatus.DOWN));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN));
         long digest = registry.digest();
-        assertThat(registry.apply(override(INSTANCE, DeclaredStatus.DOWN))).isEqualTo(CommandOutcome.DONE);
+        assertThat(registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN)))
+                .isEqualTo(CommandOutcome.DONE);
         assertThat(registry.lastChanges()).isEmpty();
         assertThat(registry.digest()).isEqualTo(digest);
     }
 
     @Test
     void isReplacedByTheNextOne() {
-        registry.apply(override(INSTANCE, DeclaredStatus.DOWN));
-        registry.apply(override(INSTANCE, DeclaredStatus.DRAINING));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.DRAINING));
         assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DRAINING);
     }
 
     @Test
     void canBeCleared() {
-        registry.apply(override(INSTANCE, DeclaredStatus.DOWN));
+        registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN));
         assertThat(registry.apply(new ClearOverride(OverrideScope.of(key(INSTANCE)))))
                 .isEqualTo(CommandOutcome.DONE);
         assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
@@ -115,18 +116,19 @@ class InstanceOverrideTest {
     void isRejectedAtTheLimit() {
         StateMachineDriver small =
                 StateMachineDriver.started(new ClusterSettings(0, 600_000, 100, 10, 2, 50, 5, 600_000));
-        small.apply(override("a/1", DeclaredStatus.DOWN));
-        small.apply(override("a/2", DeclaredStatus.DOWN));
-        assertThat(small.apply(override("a/3", DeclaredStatus.DOWN)))
+        small.apply(override("a/1", DeclaredInstanceStatus.DOWN));
+        small.apply(override("a/2", DeclaredInstanceStatus.DOWN));
+        assertThat(small.apply(override("a/3", DeclaredInstanceStatus.DOWN)))
                 .isEqualTo(new CommandOutcome.Rejected(RejectionReason.REGISTRY_FULL, 2));
-        assertThat(small.apply(override("a/2", DeclaredStatus.DRAINING))).isEqualTo(CommandOutcome.DONE);
+        assertThat(small.apply(override("a/2", DeclaredInstanceStatus.DRAINING)))
+                .isEqualTo(CommandOutcome.DONE);
     }
 
     @Nested
     class ThatExpires {
         @Test
         void isRemovedByTheLeaderWhenItExpires() {
-            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN, 3_000));
             registry.advance(2_999);
             registry.endDue();
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
@@ -141,7 +143,7 @@ class InstanceOverrideTest {
 
         @Test
         void isNotRemovedByALeaderOfAnotherTerm() {
-            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN, 3_000));
             registry.advance(3_000);
             registry.apply(new EndDue(registry.term() - 1));
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
@@ -149,9 +151,9 @@ class InstanceOverrideTest {
 
         @Test
         void isExtendedWhenSetAgain() {
-            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN, 3_000));
             registry.advance(2_000);
-            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN, 3_000));
             registry.advance(2_000);
             registry.endDue();
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);
@@ -159,7 +161,7 @@ class InstanceOverrideTest {
 
         @Test
         void expiresEvenIfItsInstanceWasRemoved() {
-            registry.apply(override(INSTANCE, DeclaredStatus.DOWN, 3_000));
+            registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN, 3_000));
             registry.apply(deregister(INSTANCE, lease.id()));
             registry.advance(3_000);
             registry.endDue();
@@ -169,7 +171,7 @@ class InstanceOverrideTest {
 
         @Test
         void doesNotAffectOverridesWithoutExpiry() {
-            registry.apply(override(INSTANCE, DeclaredStatus.DOWN));
+            registry.apply(override(INSTANCE, DeclaredInstanceStatus.DOWN));
             registry.advance(700_000);
             registry.endDue();
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.DOWN);

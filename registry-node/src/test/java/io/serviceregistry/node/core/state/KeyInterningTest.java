@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.lease.Lease;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class KeyInterningTest {
 
     @Test
     void anInstanceAndItsLeaseAlwaysShareOneKey() {
-        LeaseRef lease = registry.register("payments/i-1");
+        LeaseExpiryCandidate lease = registry.register("payments/i-1");
         assertOneKey("payments/i-1");
         registry.apply(updateWeight("payments/i-1", lease.id(), 7));
         assertOneKey("payments/i-1");

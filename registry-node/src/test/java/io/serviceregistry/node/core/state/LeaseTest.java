@@ -10,7 +10,7 @@ import static io.serviceregistry.node.testkit.Fixtures.updateStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -18,7 +18,7 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
@@ -32,7 +32,7 @@ class LeaseTest {
 
     @Nested
     class Deadlines {
-        private final LeaseRef lease = registry.register(INSTANCE);
+        private final LeaseExpiryCandidate lease = registry.register(INSTANCE);
 
         @Test
         void aLeaseExpiresExactlyOneTtlAfterItWasGranted() {
@@ -65,7 +65,7 @@ class LeaseTest {
         @Test
         void anUpdateDoesNotExtendALease() {
             registry.advance(TTL_MILLIS - 1);
-            registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredStatus.DRAINING));
+            registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredInstanceStatus.DRAINING));
             registry.advance(1);
             registry.expire(lease);
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.LAPSED);
@@ -117,7 +117,7 @@ class LeaseTest {
 
         @Test
         void anInstanceWithoutATtlStaysWithoutHeartbeats() {
-            LeaseRef forEver = registry.register(register(spec("dns/i-1", InstanceSpec.NO_TTL, 0)));
+            LeaseExpiryCandidate forEver = registry.register(register(spec("dns/i-1", InstanceSpec.NO_TTL, 0)));
             registry.advance(100_000);
             registry.expireAll();
             registry.renew(forEver);
@@ -131,7 +131,7 @@ class LeaseTest {
 
     @Nested
     class TheLeader {
-        private final LeaseRef lease = registry.register(INSTANCE);
+        private final LeaseExpiryCandidate lease = registry.register(INSTANCE);
 
         @Test
         void expiresNothingInATermThatIsNotItsOwn() {
@@ -167,7 +167,7 @@ class LeaseTest {
     @Nested
     class GracePeriod {
         private final long grace = ClusterSettings.DEFAULT.graceMillis();
-        private final LeaseRef lease = registry.register(INSTANCE);
+        private final LeaseExpiryCandidate lease = registry.register(INSTANCE);
 
         @Test
         void noLeaseExpiresDuringTheGracePeriod() {
@@ -191,7 +191,8 @@ class LeaseTest {
 
         @Test
         void aShortLeaseGetsOneMoreTtlAndNotMore() {
-            LeaseRef brief = registry.register(register(spec("payments/brief", 1_000, REMOVE_AFTER_MILLIS)));
+            LeaseExpiryCandidate brief =
+                    registry.register(register(spec("payments/brief", 1_000, REMOVE_AFTER_MILLIS)));
             registry.changeLeader();
             registry.advance(1_999);
             registry.expireAll();
@@ -266,7 +267,8 @@ class LeaseTest {
 
         @Test
         void neverRemoveRetainsAnExpiredInstance() {
-            LeaseRef lease = registry.register(register(spec(INSTANCE, TTL_MILLIS, InstanceSpec.NEVER_REMOVE)));
+            LeaseExpiryCandidate lease =
+                    registry.register(register(spec(INSTANCE, TTL_MILLIS, InstanceSpec.NEVER_REMOVE)));
             registry.advance(TTL_MILLIS);
             registry.expireAll();
             registry.advance(1_000_000);
@@ -277,8 +279,8 @@ class LeaseTest {
 
         @Test
         void theSameLeaseNamedTwiceExpiresOnce() {
-            LeaseRef expiring = registry.register(INSTANCE);
-            LeaseRef going = registry.register(register(spec("payments/i-4", TTL_MILLIS, 0)));
+            LeaseExpiryCandidate expiring = registry.register(INSTANCE);
+            LeaseExpiryCandidate going = registry.register(register(spec("payments/i-4", TTL_MILLIS, 0)));
             registry.advance(TTL_MILLIS);
             registry.expire(expiring, going, expiring, going);
             assertThat(registry.instance(INSTANCE).instance().expiryCount()).isEqualTo(1);
@@ -287,7 +289,7 @@ class LeaseTest {
 
         @Test
         void expiringAnExpiredLeaseChangesNothing() {
-            LeaseRef lease = registry.register(INSTANCE);
+            LeaseExpiryCandidate lease = registry.register(INSTANCE);
             registry.advance(TTL_MILLIS);
             registry.expire(lease);
             registry.advance(1_000);
@@ -297,7 +299,7 @@ class LeaseTest {
 
         @Test
         void aDeposedLeaderCannotRemoveAnInstance() {
-            LeaseRef lease = registry.register(INSTANCE);
+            LeaseExpiryCandidate lease = registry.register(INSTANCE);
             registry.advance(TTL_MILLIS);
             registry.expire(lease);
             registry.advance(REMOVE_AFTER_MILLIS);
@@ -309,7 +311,7 @@ class LeaseTest {
 
     @Nested
     class Revival {
-        private final LeaseRef lease = registry.register(INSTANCE);
+        private final LeaseExpiryCandidate lease = registry.register(INSTANCE);
 
         @Test
         void aRenewalRevivesAnExpiredInstanceWithTheSameLease() {
@@ -342,7 +344,7 @@ class LeaseTest {
         @Test
         void aRemovalDecidedBeforeTheRevivalDoesNothing() {
             expireLease();
-            LeaseRef seen = registry.seen(lease);
+            LeaseExpiryCandidate seen = registry.seen(lease);
             registry.advance(REMOVE_AFTER_MILLIS);
             registry.renew(lease);
             registry.expire(seen);
@@ -352,7 +354,7 @@ class LeaseTest {
         @Test
         void aRemovalWithAStaleRenewalCountIsIgnored() {
             expireLease();
-            LeaseRef seen = registry.seen(lease);
+            LeaseExpiryCandidate seen = registry.seen(lease);
             registry.renew(lease);
             expireLease();
             registry.advance(REMOVE_AFTER_MILLIS);

@@ -14,7 +14,7 @@ import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ class PartitionDetectionTest {
     private final StateMachineDriver registry = StateMachineDriver.started();
 
     /** The leases that keep being renewed as time advances. */
-    private final List<LeaseRef> renewing = new ArrayList<>();
+    private final List<LeaseExpiryCandidate> renewing = new ArrayList<>();
 
     PartitionDetectionTest() {
         raise();
@@ -36,7 +36,7 @@ class PartitionDetectionTest {
 
     @Nested
     class WithoutAPartition {
-        private final List<LeaseRef> payments = registerIn("zone-a", "payments", 8);
+        private final List<LeaseExpiryCandidate> payments = registerIn("zone-a", "payments", 8);
 
         WithoutAPartition() {
             renewing.addAll(registerIn("zone-a", "orders", 3));
@@ -90,7 +90,7 @@ class PartitionDetectionTest {
 
     @Nested
     class APartitionedZone {
-        private final List<LeaseRef> partitioned = new ArrayList<>();
+        private final List<LeaseExpiryCandidate> partitioned = new ArrayList<>();
 
         APartitionedZone() {
             for (String service : List.of("payments", "orders", "users")) {
@@ -115,8 +115,8 @@ class PartitionDetectionTest {
         @Test
         void preservesTheServicesThatExpiredFirst() {
             registry.advance(TTL_MILLIS);
-            for (LeaseRef lease : partitioned) {
-                registry.renew(renewing.toArray(LeaseRef[]::new));
+            for (LeaseExpiryCandidate lease : partitioned) {
+                registry.renew(renewing.toArray(LeaseExpiryCandidate[]::new));
                 registry.expire(lease);
             }
             assertThat(registry.image().preserved()).hasSize(3);
@@ -147,7 +147,7 @@ class PartitionDetectionTest {
         @Test
         void leavesSelfPreservationWhenItRecovers() {
             advanceAndExpire(TTL_MILLIS);
-            registry.renew(partitioned.toArray(LeaseRef[]::new));
+            registry.renew(partitioned.toArray(LeaseExpiryCandidate[]::new));
             assertThat(registry.image().preserved()).isEmpty();
             assertThat(registry.image().expiries()).isEmpty();
             assertThat(registry.healthy("payments")).hasSize(2);
@@ -208,7 +208,7 @@ class PartitionDetectionTest {
 
     @Nested
     class ARegistryOfOneService {
-        private final List<LeaseRef> payments = registerIn("", "payments", 8);
+        private final List<LeaseExpiryCandidate> payments = registerIn("", "payments", 8);
 
         @Test
         void assumesAPartitionIfTheCauseIsAmbiguous() {
@@ -233,7 +233,7 @@ class PartitionDetectionTest {
         void doesNotCountOlderInstancesAsReplacements() {
             renewing.addAll(registerIn("", "payments", 5, "old-"));
             advance(2 * TTL_MILLIS / 3);
-            registry.renew(payments.toArray(LeaseRef[]::new));
+            registry.renew(payments.toArray(LeaseExpiryCandidate[]::new));
             advance(2 * TTL_MILLIS / 3);
             advanceAndExpire(TTL_MILLIS);
             assertThat(registry.holds("payments")).as("five of thirteen").isTrue();
@@ -256,7 +256,7 @@ class PartitionDetectionTest {
         void restartsTheRemovalDelayWhenSelfPreservationEnds() {
             advanceAndExpire(TTL_MILLIS);
             advanceAndExpire(2 * REMOVE_AFTER_MILLIS);
-            registry.renew(payments.subList(0, 4).toArray(LeaseRef[]::new));
+            registry.renew(payments.subList(0, 4).toArray(LeaseExpiryCandidate[]::new));
             renewing.addAll(payments.subList(0, 4));
             assertThat(registry.holds("payments")).isFalse();
             advanceAndExpire(REMOVE_AFTER_MILLIS - 1);
@@ -281,13 +281,13 @@ class PartitionDetectionTest {
 
         @Test
         void earlierSelfPreservationKeepsItsEndCondition() {
-            List<LeaseRef> leases = older.registerMany("payments", 8, TTL_MILLIS, REMOVE_AFTER_MILLIS);
+            List<LeaseExpiryCandidate> leases = older.registerMany("payments", 8, TTL_MILLIS, REMOVE_AFTER_MILLIS);
             older.registerMany("orders", 1, InstanceSpec.NO_TTL, REMOVE_AFTER_MILLIS);
             older.advance(TTL_MILLIS);
             older.expire(leases);
             older.apply(new RaiseFeatureLevel(older.term(), FeatureLevel.PARTITION_DETECTION));
             older.restart();
-            older.renew(leases.subList(0, 7).toArray(LeaseRef[]::new));
+            older.renew(leases.subList(0, 7).toArray(LeaseExpiryCandidate[]::new));
             assertThat(older.holds("payments")).isTrue();
             older.renew(leases.get(7));
             assertThat(older.holds("payments")).isFalse();
@@ -295,7 +295,7 @@ class PartitionDetectionTest {
 
         @Test
         void earlierExpiriesCountForTheWholeRegistry() {
-            List<LeaseRef> leases = older.registerMany("payments", 8, TTL_MILLIS, 0);
+            List<LeaseExpiryCandidate> leases = older.registerMany("payments", 8, TTL_MILLIS, 0);
             older.advance(TTL_MILLIS);
             older.expire(leases.subList(0, 4));
             older.apply(new RaiseFeatureLevel(older.term(), FeatureLevel.PARTITION_DETECTION));
@@ -306,7 +306,7 @@ class PartitionDetectionTest {
 
     @Test
     void deregistrationsDoNotCountAsExpiries() {
-        List<LeaseRef> payments = registerIn("", "payments", 8);
+        List<LeaseExpiryCandidate> payments = registerIn("", "payments", 8);
         for (int i = 0; i < 6; i++) {
             registry.apply(deregister("payments/i-" + i, payments.get(i).id()));
         }
@@ -318,12 +318,12 @@ class PartitionDetectionTest {
         registry.apply(new RaiseFeatureLevel(registry.term(), FeatureLevel.PARTITION_DETECTION));
     }
 
-    private List<LeaseRef> registerIn(String zone, String service, int count) {
+    private List<LeaseExpiryCandidate> registerIn(String zone, String service, int count) {
         return registerIn(zone, service, count, "i-");
     }
 
-    private List<LeaseRef> registerIn(String zone, String service, int count, String prefix) {
-        List<LeaseRef> leases = new ArrayList<>();
+    private List<LeaseExpiryCandidate> registerIn(String zone, String service, int count, String prefix) {
+        List<LeaseExpiryCandidate> leases = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             leases.add(registry.register(register(inZone(zone, spec(service + '/' + prefix + i)))));
         }
@@ -334,7 +334,7 @@ class PartitionDetectionTest {
     private void advance(long millis) {
         for (long left = millis; left > 0; left -= 1_000) {
             registry.advance(Math.min(left, 1_000));
-            registry.renew(renewing.toArray(LeaseRef[]::new));
+            registry.renew(renewing.toArray(LeaseExpiryCandidate[]::new));
         }
     }
 

@@ -3,7 +3,7 @@ package io.serviceregistry.node.core.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.command.LogEntryHeader;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
@@ -47,7 +47,7 @@ class RegistryTimeTest {
 
     @Test
     void doesNotAdvanceWhileEntriesCarryTheSameTime() {
-        LeaseRef lease = registry.register("payments/i-3");
+        LeaseExpiryCandidate lease = registry.register("payments/i-3");
         for (int i = 0; i < 100; i++) {
             applyEmptyEntry(registry.nextHeader(start));
             registry.expireAll();

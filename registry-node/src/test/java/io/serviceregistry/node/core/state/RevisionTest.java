@@ -19,7 +19,7 @@ import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.lease.BeginTerm;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
@@ -32,7 +32,7 @@ class RevisionTest {
 
     @Test
     void incrementsForEachCommandThatChangesTheCatalog() {
-        LeaseRef lease = registry.register("payments/i-1");
+        LeaseExpiryCandidate lease = registry.register("payments/i-1");
         assertThat(registry.revision()).isEqualTo(1);
         registry.apply(updateWeight("payments/i-1", lease.id(), 7));
         assertThat(registry.revision()).isEqualTo(2);
@@ -54,7 +54,7 @@ class RevisionTest {
 
     @Test
     void isUnchangedByCommandsThatDoNotChangeTheCatalog() {
-        LeaseRef lease = registry.register("payments/i-1");
+        LeaseExpiryCandidate lease = registry.register("payments/i-1");
         registry.apply(renew(lease.id()));
         registry.apply(new BeginTerm(registry.term()));
         registry.apply(new AdoptSettings(ClusterSettings.DEFAULT));
@@ -68,7 +68,7 @@ class RevisionTest {
 
     @Test
     void aServiceHasTheRevisionOfItsLastChangeOrRemoval() {
-        LeaseRef first = registry.register("payments/i-1");
+        LeaseExpiryCandidate first = registry.register("payments/i-1");
         registry.register("payments/i-2");
         registry.register("orders/i-1");
         registry.apply(deregister("payments/i-1", first.id()));

@@ -9,16 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Grant;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
@@ -26,11 +26,11 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.common.ChangeStamp;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.RevisionAndTime;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.kernel.ClientSession;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
+import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.lease.Lease;
@@ -110,9 +110,9 @@ class StateDigestTest {
         Instance instance = Instance.registered(
                         spec("payments/i-3").withChecks(List.of(check("disk", CheckStatus.PASSING))),
                         1,
-                        new ChangeStamp(2, 3),
+                        new RevisionAndTime(2, 3),
                         ChangeReason.REGISTERED)
-                .expired(new ChangeStamp(4, 5));
+                .expired(new RevisionAndTime(4, 5));
         TreePMap<CompletedRequest.Key, CompletedRequest> requests = TreePMap.empty();
         for (CommandOutcome outcome : OUTCOMES) {
             CompletedRequest.Key request = new CompletedRequest.Key("client", requests.size());
@@ -127,9 +127,9 @@ class StateDigestTest {
                 PersistentIdMap.from(table(1L, new Lease(1, key, 15_000, 20_000, 2))),
                 table(2L, new ReplacedLease(2, key)),
                 overrides(OverrideScope.of(key), OverrideScope.of(service), zone("zone-a")),
-                table(1L, new RecentExpiry(1, service, 30_000, false, "zone-a")),
-                table(service, new PreservedService(service, 40_000, 3)),
-                table("client", new ClientSession("client", 1, 600_000)),
+                table(1L, new RecentLeaseExpiry(1, service, 30_000, false, "zone-a")),
+                table(service, new SelfPreservationPeriod(service, 40_000, 3)),
+                table("client", new DeduplicationSession("client", 1, 600_000)),
                 requests,
                 new DigestComparison(
                         7, List.of(new NodeDigestStatus("n1", 8L, 7, 5), new NodeDigestStatus("n2", 9L, 5, 7))),
@@ -146,14 +146,16 @@ class StateDigestTest {
                                         "hash"))),
                 table(
                         1L,
-                        new HistoryRecord(1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
+                        new ChangeHistoryRecord(
+                                1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
                 0);
     }
 
     private static TreePMap<OverrideScope, StatusOverride> overrides(OverrideScope... scopes) {
         TreePMap<OverrideScope, StatusOverride> overrides = TreePMap.empty();
         for (OverrideScope scope : scopes) {
-            overrides = overrides.plus(scope, new StatusOverride(scope, DeclaredStatus.DOWN, "why", "who", 9_000));
+            overrides =
+                    overrides.plus(scope, new StatusOverride(scope, DeclaredInstanceStatus.DOWN, "why", "who", 9_000));
         }
         return overrides;
     }

@@ -10,13 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
@@ -28,16 +28,18 @@ class UpdateInstanceTest {
     private static final String INSTANCE = "payments/i-3";
 
     private final StateMachineDriver registry = StateMachineDriver.started();
-    private final LeaseRef lease = registry.register(INSTANCE);
+    private final LeaseExpiryCandidate lease = registry.register(INSTANCE);
     private final long registered = registry.revision();
 
     @Test
     void changesOnlyTheGivenFields() {
-        registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredStatus.DRAINING));
-        assertThat(registeredSpec()).isEqualTo(spec(INSTANCE).withStatus(DeclaredStatus.DRAINING));
+        registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredInstanceStatus.DRAINING));
+        assertThat(registeredSpec()).isEqualTo(spec(INSTANCE).withStatus(DeclaredInstanceStatus.DRAINING));
         registry.apply(updateWeight(INSTANCE, lease.id(), 7));
         assertThat(registeredSpec())
-                .isEqualTo(spec(INSTANCE).withStatus(DeclaredStatus.DRAINING).withWeight(7));
+                .isEqualTo(spec(INSTANCE)
+                        .withStatus(DeclaredInstanceStatus.DRAINING)
+                        .withWeight(7));
         assertThat(registry.instance(INSTANCE).instance().reason()).isEqualTo(ChangeReason.UPDATED);
     }
 
@@ -73,7 +75,7 @@ class UpdateInstanceTest {
     @Test
     void aNoOpUpdateKeepsTheRevision() {
         registry.register("orders/i-1");
-        assertThat(registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredStatus.UP)))
+        assertThat(registry.apply(updateStatus(INSTANCE, lease.id(), DeclaredInstanceStatus.UP)))
                 .isEqualTo(new CommandOutcome.Updated(registered));
         assertThat(registry.lastChanges()).isEmpty();
         assertThat(registry.revision()).isEqualTo(registered + 1);
@@ -110,7 +112,7 @@ class UpdateInstanceTest {
 
     @Test
     void checksTheLeaseBeforeTheRevision() {
-        LeaseRef newer = registry.register(INSTANCE);
+        LeaseExpiryCandidate newer = registry.register(INSTANCE);
         assertThat(registry.apply(updateAt(registered, 7)))
                 .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, newer.id()));
     }

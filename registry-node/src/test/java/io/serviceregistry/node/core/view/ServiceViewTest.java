@@ -2,14 +2,14 @@ package io.serviceregistry.node.core.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.core.catalog.state.PreservedService;
-import io.serviceregistry.node.core.catalog.state.RecentExpiry;
+import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
+import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.common.ServiceKey;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
@@ -25,7 +25,7 @@ class ServiceViewTest {
     private static final ServiceKey SERVICE = Fixtures.service("payments");
 
     private final StateMachineDriver registry = StateMachineDriver.started();
-    private LeaseRef lease = new LeaseRef(0, 0);
+    private LeaseExpiryCandidate lease = new LeaseExpiryCandidate(0, 0);
 
     @BeforeEach
     void register() {
@@ -58,7 +58,7 @@ class ServiceViewTest {
                 image.overrides()
                         .plus(
                                 OverrideScope.of(key),
-                                new StatusOverride(OverrideScope.of(key), DeclaredStatus.DOWN, "", "", 0)),
+                                new StatusOverride(OverrideScope.of(key), DeclaredInstanceStatus.DOWN, "", "", 0)),
                 image.expiries(),
                 image.preserved());
         assertThat(view(overridden).isIdenticalTo(view(image))).isFalse();
@@ -67,15 +67,15 @@ class ServiceViewTest {
     @Test
     void differsAfterSelfPreservationStartsOrItsExpiriesChange() {
         StateImage image = registry.image();
-        TreePMap<Long, RecentExpiry> expiries =
-                image.expiries().plus(lease.id(), new RecentExpiry(lease.id(), SERVICE, 1, false, ""));
+        TreePMap<Long, RecentLeaseExpiry> expiries =
+                image.expiries().plus(lease.id(), new RecentLeaseExpiry(lease.id(), SERVICE, 1, false, ""));
         StateImage expired = with(image, image.overrides(), expiries, image.preserved());
         assertThat(view(expired).isIdenticalTo(view(image)))
                 .as("nothing depends on a lapse while there is no hold")
                 .isTrue();
 
-        TreePMap<ServiceKey, PreservedService> preservedServices =
-                image.preserved().plus(SERVICE, new PreservedService(SERVICE, 1, PreservedService.ALL));
+        TreePMap<ServiceKey, SelfPreservationPeriod> preservedServices =
+                image.preserved().plus(SERVICE, new SelfPreservationPeriod(SERVICE, 1, SelfPreservationPeriod.ALL));
         StateImage preserved = with(image, image.overrides(), image.expiries(), preservedServices);
         assertThat(view(preserved).isIdenticalTo(view(image))).isFalse();
         assertThat(view(with(image, image.overrides(), expiries, preservedServices))
@@ -90,8 +90,8 @@ class ServiceViewTest {
     private static StateImage with(
             StateImage image,
             TreePMap<OverrideScope, StatusOverride> overrides,
-            TreePMap<Long, RecentExpiry> expiries,
-            TreePMap<ServiceKey, PreservedService> preservedServices) {
+            TreePMap<Long, RecentLeaseExpiry> expiries,
+            TreePMap<ServiceKey, SelfPreservationPeriod> preservedServices) {
         return new StateImage(
                 image.scalars(),
                 image.services(),

@@ -19,16 +19,16 @@ class AddressBookTest {
     private static final int NODES = 5;
 
     /** An address store that retains the last saved entries in memory. */
-    static final class InMemoryStore implements AddressStore {
-        private List<AddressEntry> entries = List.of();
+    static final class InMemoryStore implements AddressBookStore {
+        private List<AddressBookEntry> entries = List.of();
 
         @Override
-        public Collection<AddressEntry> load() {
+        public Collection<AddressBookEntry> load() {
             return entries;
         }
 
         @Override
-        public void save(Collection<AddressEntry> now) {
+        public void save(Collection<AddressBookEntry> now) {
             entries = List.copyOf(now);
         }
     }
@@ -39,7 +39,7 @@ class AddressBookTest {
         AddressBook n2 = new AddressBook("n2", new InMemoryStore());
         n1.announce("n1", at("a"));
         n1.announce("n1", at("a"));
-        assertThat(n1.entries()).containsValue(new AddressEntry("n1", 1, at("a")));
+        assertThat(n1.entries()).containsValue(new AddressBookEntry("n1", 1, at("a")));
         assertThat(n2.merge(n1.entries().values())).isTrue();
         assertThat(n2.merge(n1.entries().values())).as("no news").isFalse();
         n1.announce("n1", at("b"));
@@ -50,7 +50,7 @@ class AddressBookTest {
     @Test
     void aNodeThatLostItsGenerationSupersedesItsOldEntry() {
         AddressBook n2 = new AddressBook("n2", new InMemoryStore());
-        n2.merge(List.of(new AddressEntry("n1", 7, at("old"))));
+        n2.merge(List.of(new AddressBookEntry("n1", 7, at("old"))));
         AddressBook n1 = new AddressBook("n1", new InMemoryStore());
         n1.announce("n1", at("new"));
         n1.merge(n2.entries().values());
@@ -62,10 +62,10 @@ class AddressBookTest {
     @Test
     void theAddressesOfAnAddedNodeSupersedeThoseOfItsPredecessor() {
         AddressBook leader = new AddressBook("n1", new InMemoryStore());
-        leader.merge(List.of(new AddressEntry("n3", 4, at("former"))));
+        leader.merge(List.of(new AddressBookEntry("n3", 4, at("former"))));
         leader.announce("n3", at("added"));
         AddressBook late = new AddressBook("n2", new InMemoryStore());
-        late.merge(List.of(new AddressEntry("n3", 4, at("former"))));
+        late.merge(List.of(new AddressBookEntry("n3", 4, at("former"))));
         late.merge(leader.entries().values());
         assertThat(late.find("n3")).contains(at("added"));
     }
@@ -75,10 +75,10 @@ class AddressBookTest {
         AddressBook book = new AddressBook("n1", new InMemoryStore());
         book.announce("n1", at("a"));
         book.merge(IntStream.range(0, 1_000)
-                .mapToObj(i -> new AddressEntry("x" + i, 1, at("x" + i)))
+                .mapToObj(i -> new AddressBookEntry("x" + i, 1, at("x" + i)))
                 .toList());
         assertThat(book.entries()).hasSize(AddressBook.MAX_ENTRIES);
-        book.merge(List.of(new AddressEntry("x1", 2, at("y"))));
+        book.merge(List.of(new AddressBookEntry("x1", 2, at("y"))));
         assertThat(book.find("x1")).contains(at("y"));
     }
 

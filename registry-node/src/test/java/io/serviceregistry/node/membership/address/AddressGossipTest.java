@@ -59,8 +59,8 @@ class AddressGossipTest {
 
     private final class CountedCalls implements AddressGossipClient {
         @Override
-        public CompletableFuture<List<AddressEntry>> exchange(
-                HostPort address, Collection<AddressEntry> entries, Duration timeout) {
+        public CompletableFuture<List<AddressBookEntry>> exchange(
+                HostPort address, Collection<AddressBookEntry> entries, Duration timeout) {
             calls++;
             return reachable
                     ? CompletableFuture.completedFuture(List.copyOf(entries))

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.section.ConsulConfig;
-import io.serviceregistry.node.config.section.ProtocolConfig;
-import io.serviceregistry.node.config.section.UiConfig;
+import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -51,7 +51,7 @@ public final class ConsulApiFixture implements AutoCloseable {
 
     ConsulApiFixture(Optional<ServerUrl> bridge) throws Exception {
         api = new ConsulApiServer(
-                new ConsulConfig(new ProtocolConfig("consul", true, 0, "default"), bridge, "dc1"),
+                new ConsulConfig(new CompatApiConfig("consul", true, 0, "default"), bridge, "dc1"),
                 MAX_WAITING,
                 new ConsulApiServer.Dependencies(
                         node.useCases,
@@ -62,7 +62,8 @@ public final class ConsulApiFixture implements AutoCloseable {
                         name -> Executors.defaultThreadFactory(),
                         new Random(1)));
         http = HttpServerFixture.open(node.responseMemory, any -> server -> {
-            new CrossOriginPolicy(GrpcApiFixture.CLUSTER, PlaintextFixtures.TLS.mode(), UiConfig.DEFAULT).addTo(server);
+            new CrossOriginPolicy(GrpcApiFixture.CLUSTER, PlaintextFixtures.TLS.mode(), WebUiConfig.DEFAULT)
+                    .addTo(server);
             api.routes().addTo(server);
         });
         node.applyAsOperator(new RaiseFeatureLevel(1, FeatureLevel.PROBES));

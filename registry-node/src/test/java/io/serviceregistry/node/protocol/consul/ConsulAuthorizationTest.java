@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
@@ -58,7 +58,7 @@ class ConsulAuthorizationTest {
         assertThat(agent.send("GET catalog/services?index=1", web)).isEqualTo("200 {'consul':[]}");
 
         agent.node.applyAsOperator(
-                new SetOverride(OverrideScope.of(agent.spec("web").key()), DeclaredStatus.DRAINING, "", "", 0));
+                new SetOverride(OverrideScope.of(agent.spec("web").key()), DeclaredInstanceStatus.DRAINING, "", "", 0));
         agent.put("agent/service/maintenance/web?enable=false", web);
         assertThat(agent.instances("web").get(0).status())
                 .as("the operator's override remains")

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.permission.AccessVerb;
-import io.serviceregistry.node.protocol.common.ConsulOrigin;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -63,7 +63,8 @@ class ConsulNodeOwnershipTest {
                 .isEqualTo("db");
         assertThat(agent.get("health/node/h1", OWNER).findValuesAsText("ServiceID"))
                 .doesNotContain("");
-        assertThat(ConsulOrigin.of(agent.spec("alpha-y")).orElseThrow().guest()).isTrue();
+        assertThat(ConsulOriginFields.of(agent.spec("alpha-y")).orElseThrow().guest())
+                .isTrue();
 
         agent.put(register("10.0.0.2", "'Service':'db'"), OWNER);
         agent.put("catalog/deregister {'Node':'h1'}", OWNER);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
@@ -94,7 +94,7 @@ class ConsulParsersFuzzTest {
                 'tagOverride':true,'taggedAddresses':{'wan':{'host':'w','port':2}}},'copied':true,'maintenance':{'ofService':'s','ofNode':'n'},
                 'checks':[{'id':'c','name':'d','notes':'e','type':'ttl','added':true}]}""");
         ConsulInstanceData read = ConsulInstanceData.of(ConsulApiFixture.nonConsulInstance("a", "n/a")
-                .origin(new InstanceOrigin("consul", stored.toString()))
+                .origin(new ProtocolSpecificData("consul", stored.toString()))
                 .build());
         assertThat(ConsulApiFixture.json(read.toOrigin().document())).isEqualTo(stored);
     }

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
@@ -93,15 +93,15 @@ class ConsulReadsTest {
     @Test
     void instancesOfOtherProtocolsKeepTheirStatusZoneAndWeight() throws Exception {
         Map.of(
-                        DeclaredStatus.UP,
+                        DeclaredInstanceStatus.UP,
                         "passing",
-                        DeclaredStatus.STARTING,
+                        DeclaredInstanceStatus.STARTING,
                         "critical",
-                        DeclaredStatus.DOWN,
+                        DeclaredInstanceStatus.DOWN,
                         "critical",
-                        DeclaredStatus.DRAINING,
+                        DeclaredInstanceStatus.DRAINING,
                         "maintenance",
-                        DeclaredStatus.OUT_OF_SERVICE,
+                        DeclaredInstanceStatus.OUT_OF_SERVICE,
                         "maintenance")
                 .forEach((status, expected) -> {
                     agent.add(ConsulApiFixture.nonConsulInstance("web", "p1").status(status));

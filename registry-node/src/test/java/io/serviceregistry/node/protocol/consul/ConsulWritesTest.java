@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.checks.HttpProbeSpec;
-import io.serviceregistry.node.api.request.ApiAction;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -261,7 +261,7 @@ class ConsulWritesTest {
 
         agent.put("agent/maintenance?enable=false");
         assertThat(health()).isEqualTo("200 passing");
-        assertThat(agent.spec("db").status()).isEqualTo(DeclaredStatus.OUT_OF_SERVICE);
+        assertThat(agent.spec("db").status()).isEqualTo(DeclaredInstanceStatus.OUT_OF_SERVICE);
     }
 
     @Test
@@ -300,7 +300,7 @@ class ConsulWritesTest {
         InstanceKey key = agent.spec("web").key();
         AtomicBoolean deregistered = new AtomicBoolean();
         agent.node.onAdmission = action -> {
-            if (action == ApiAction.REGISTER && !deregistered.getAndSet(true)) {
+            if (action == ApiRequestKind.REGISTER && !deregistered.getAndSet(true)) {
                 agent.node.applyAsOperator(new DeregisterInstance(key, 0));
             }
         };
@@ -312,9 +312,9 @@ class ConsulWritesTest {
     void aCheckChangeDoesNotUndoConcurrentMaintenance() {
         agent.register(WEB);
         Command maintenance =
-                new UpdateInstance(agent.spec("web").key(), 0, 0, DeclaredStatus.OUT_OF_SERVICE, null, null, 0);
+                new UpdateInstance(agent.spec("web").key(), 0, 0, DeclaredInstanceStatus.OUT_OF_SERVICE, null, null, 0);
         agent.node.onAdmission = action -> {
-            if (action == ApiAction.REGISTER) {
+            if (action == ApiRequestKind.REGISTER) {
                 agent.node.applyAsOperator(maintenance);
             }
         };
@@ -328,7 +328,7 @@ class ConsulWritesTest {
         agent.put("agent/check/pass/service:web");
         assertThat(agent.node.admissions)
                 .extracting(GrpcApiFixture.Admission::action)
-                .doesNotContain(ApiAction.READ);
+                .doesNotContain(ApiRequestKind.READ);
     }
 
     @Test
@@ -351,7 +351,7 @@ class ConsulWritesTest {
         agent.put("agent/service/maintenance/web?enable=true");
         assertThat(health()).isEqualTo("503 maintenance");
         agent.node.applyAsOperator(
-                new SetOverride(OverrideScope.of(agent.spec("web").key()), DeclaredStatus.DRAINING, "", "", 0));
+                new SetOverride(OverrideScope.of(agent.spec("web").key()), DeclaredInstanceStatus.DRAINING, "", "", 0));
         agent.put("agent/service/maintenance/web?enable=false");
         assertThat(health()).isEqualTo("200 passing");
         agent.put("agent/service/deregister/web");

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.permission.AccessRule;
@@ -82,9 +82,9 @@ class AliasPermissionsTest {
         String document = "{\"node\": {\"name\": \"db\", \"address\": \"%s\", \"guest\": %s}, \"service\": {}}";
         register(instance("other", "db/x", "10.6.6.5"));
         register(instance("guest", "db/x", "10.6.6.6")
-                .origin(new InstanceOrigin("consul", document.formatted("10.6.6.6", true))));
+                .origin(new ProtocolSpecificData("consul", document.formatted("10.6.6.6", true))));
         register(instance("postgres", "db/p", "172.17.0.5")
-                .origin(new InstanceOrigin("consul", document.formatted("10.0.0.1", false))));
+                .origin(new ProtocolSpecificData("consul", document.formatted("10.0.0.1", false))));
 
         assertThat(addresses("db.node")).containsExactly("10.0.0.1");
     }

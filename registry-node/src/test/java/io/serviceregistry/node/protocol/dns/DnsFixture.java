@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.api.CatalogSources;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
-import io.serviceregistry.node.api.view.CatalogSource;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
@@ -47,7 +47,7 @@ final class DnsFixture implements CallMetricsRecorder {
     final ManualReadiness readiness = new ManualReadiness();
     final Queue<String> counted = new ConcurrentLinkedQueue<>();
     final DnsConfig config;
-    final CatalogSource catalog;
+    final CatalogReadSource catalog;
     long ageMillis;
     InetAddress sender = InetAddress.getLoopbackAddress();
     UpstreamResolver upstream = UpstreamResolver.NONE;

@@ -7,9 +7,9 @@ import static io.serviceregistry.node.protocol.dns.DnsFixture.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.protocol.dns.DnsClientCodec.Response;
@@ -84,7 +84,7 @@ class DnsResponsesTest {
         zone.register(instance("orders", "a", "a")
                 .weight(1_000)
                 .checks(List.of(Fixtures.check("ttl", CheckStatus.WARNING)))
-                .origin(new InstanceOrigin(
+                .origin(new ProtocolSpecificData(
                         protocol, "{\"service\": {\"passing\": 10, \"warning\": " + warning + "}}")));
         assertThat(zone.query("SRV", ORDERS).data()).containsExactly("1 " + weight + " 80 a.");
 
@@ -133,7 +133,7 @@ class DnsResponsesTest {
         zone.register("orders", "10.0.0.1");
         assertThat(zone.query("A", ORDERS).answers()).hasSize(1);
 
-        zone.apply(Fixtures.override("orders/10.0.0.1", DeclaredStatus.OUT_OF_SERVICE));
+        zone.apply(Fixtures.override("orders/10.0.0.1", DeclaredInstanceStatus.OUT_OF_SERVICE));
 
         assertNoRecords(zone.query("A", ORDERS), "NXDOMAIN");
     }

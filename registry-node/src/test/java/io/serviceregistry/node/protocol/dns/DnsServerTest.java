@@ -7,8 +7,8 @@ import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.net.limits.PortLimits;
 import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.protocol.dns.DnsClientCodec.Response;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
@@ -159,7 +159,7 @@ class DnsServerTest {
         SystemClock clock = new SystemClock();
         Duration never = Duration.ofHours(1);
         PortLimits limits = new PortLimits(1, 1, 10, 1, 1, 1 << 20, never, requestTime, never);
-        PortListener listener = new PortListener(
+        ListenerSettings listener = new ListenerSettings(
                 "dns.port",
                 address,
                 PlaintextFixtures.TLS,

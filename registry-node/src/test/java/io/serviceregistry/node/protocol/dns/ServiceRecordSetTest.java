@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.config.section.DnsConfig;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -48,7 +48,7 @@ class ServiceRecordSetTest {
         String id = "i" + random.nextInt(8);
         return switch (random.nextInt(6)) {
             case 0 -> Fixtures.deregister("web/" + id, 0);
-            case 1 -> Fixtures.updateStatus("web/" + id, 0, DeclaredStatus.DOWN);
+            case 1 -> Fixtures.updateStatus("web/" + id, 0, DeclaredInstanceStatus.DOWN);
             default ->
                 Fixtures.register(
                         DnsFixture.instance("web", id, "10.0.0." + random.nextInt(3) + ":8" + random.nextInt(2))

@@ -2,8 +2,8 @@ package io.serviceregistry.node.protocol.eureka;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.view.NamespaceView;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -63,11 +63,11 @@ public final class EurekaApiFixture implements AutoCloseable {
         return InstanceSpec.builder(Fixtures.key(path)).endpoints(List.of(new Endpoint("", "http://10.0.0.8:80")));
     }
 
-    public NamespaceView view() {
+    public AuthorizedNamespaceView view() {
         return node.useCases
                 .discovery()
                 .catalog()
-                .namespace(ApiCaller.INTERNAL, "default", ReadParameters.LINEARIZABLE)
+                .namespace(ApiCaller.INTERNAL, "default", ReadConsistencyParameters.LINEARIZABLE)
                 .join();
     }
 

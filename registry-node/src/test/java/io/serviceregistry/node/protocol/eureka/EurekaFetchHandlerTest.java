@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.core.access.SetClosed;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -124,7 +124,7 @@ class EurekaFetchHandlerTest {
                 .zone("z")
                 .tags(List.of("x", "y"))
                 .weight(50));
-        api.register(spec("Billing/b").status(DeclaredStatus.DRAINING));
+        api.register(spec("Billing/b").status(DeclaredInstanceStatus.DRAINING));
         api.register(spec("billing/nowhere").endpoints(List.of()));
         api.register(InstanceSpec.builder(InstanceKey.of("other", "billing", "c"))
                 .endpoints(api.stored("billing/a").endpoints()));
@@ -148,7 +148,8 @@ class EurekaFetchHandlerTest {
                     api.apply(
                             switch (random.nextInt(5)) {
                                 case 0 -> Fixtures.deregister(path, 0);
-                                case 1 -> Fixtures.updateStatus(path, 0, DeclaredStatus.values()[random.nextInt(5)]);
+                                case 1 ->
+                                    Fixtures.updateStatus(path, 0, DeclaredInstanceStatus.values()[random.nextInt(5)]);
                                 default ->
                                     Fixtures.register(spec(path)
                                             .weight(random.nextInt(80) == 0 ? 7 : 100)
@@ -226,7 +227,7 @@ class EurekaFetchHandlerTest {
                 all.kind(),
                 all.evaluate(api.view(), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
                 EurekaResponseFormat.JSON);
-        api.apply(Fixtures.updateStatus("orders/300", 0, DeclaredStatus.DOWN));
+        api.apply(Fixtures.updateStatus("orders/300", 0, DeclaredInstanceStatus.DOWN));
         assertThat(encoder.encode(
                         all.kind(),
                         all.evaluate(api.view(), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
@@ -246,7 +247,7 @@ class EurekaFetchHandlerTest {
         api.apply(Fixtures.deregister("app0/200", 0));
         api.register(spec("a/nowhere").endpoints(List.of()));
         api.register(spec("APP150/other"));
-        api.apply(Fixtures.override("app99/99", DeclaredStatus.OUT_OF_SERVICE));
+        api.apply(Fixtures.override("app99/99", DeclaredInstanceStatus.OUT_OF_SERVICE));
 
         Response list = client.get("/apps");
         assertThat(list.hash()).isEqualTo("OUT_OF_SERVICE_1_UP_398_");
@@ -261,7 +262,7 @@ class EurekaFetchHandlerTest {
         EurekaApplicationSummaries summaries = new EurekaApplicationSummaries(1 << 20);
         List<EurekaApplicationSummaries.Summary> before = summaries(summaries);
 
-        api.apply(Fixtures.updateStatus("app7/7", 0, DeclaredStatus.DOWN));
+        api.apply(Fixtures.updateStatus("app7/7", 0, DeclaredInstanceStatus.DOWN));
 
         assertThat(summaries(summaries))
                 .filteredOn(summary -> !before.contains(summary))

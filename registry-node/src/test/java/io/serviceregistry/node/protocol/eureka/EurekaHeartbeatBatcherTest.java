@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.eureka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.common.HttpStatus;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -26,7 +26,7 @@ class EurekaHeartbeatBatcherTest {
     private final Map<String, CompletableFuture<HttpStatus>> renewals = new HashMap<>();
     private OptionalLong ageMillis = OptionalLong.of(0);
     private final EurekaHeartbeatBatcher batches = new EurekaHeartbeatBatcher(
-            () -> new ReadView(new CatalogView(registry.image()), ageMillis, Permissions.NONE));
+            () -> new AuthorizedReadView(new CatalogView(registry.image()), ageMillis, Permissions.NONE));
 
     EurekaHeartbeatBatcherTest() {
         List.of("a", "b", "c")

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.core.access.SetClosed;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.protocol.http.UnescapedQueries;
@@ -52,7 +52,7 @@ class EurekaInstanceWriterTest {
         assertThat(stored.weight()).isEqualTo(300);
         assertThat(stored.ttlMillis()).isEqualTo(20_000_000);
 
-        api.apply(Fixtures.updateStatus("orders/a", 0, DeclaredStatus.DRAINING));
+        api.apply(Fixtures.updateStatus("orders/a", 0, DeclaredInstanceStatus.DRAINING));
         api.apply(Fixtures.updateMetadata("orders/a", 0, "k", "v"));
         assertThat(api.listedStatus("ORDERS/a")).isEqualTo("OUT_OF_SERVICE UNKNOWN");
         assertThat(client.get("/instances/a").json().at("/instance/metadata"))
@@ -193,7 +193,7 @@ class EurekaInstanceWriterTest {
         assertThat(api.listedStatus("ORDERS/a")).isEqualTo("STARTING OUT_OF_SERVICE");
         client.register("ORDERS/a", "");
         assertThat(api.listedStatus("ORDERS/a")).isEqualTo("OUT_OF_SERVICE OUT_OF_SERVICE");
-        assertThat(api.stored("orders/a").status()).isEqualTo(DeclaredStatus.OUT_OF_SERVICE);
+        assertThat(api.stored("orders/a").status()).isEqualTo(DeclaredInstanceStatus.OUT_OF_SERVICE);
         client.status("DELETE", "/apps/ORDERS/a");
         client.register("ORDERS/a", "");
         // ignored, as in Eureka: only an override sets this status
@@ -273,7 +273,7 @@ class EurekaInstanceWriterTest {
             assertThat(owner.status("PUT", "/apps/ORDERS/a" + path)).isEqualTo(200);
         }
         assertThat(owner.status("DELETE", "/apps/ORDERS/a/status")).isEqualTo(200);
-        api.apply(Fixtures.override("orders/a", DeclaredStatus.DOWN));
+        api.apply(Fixtures.override("orders/a", DeclaredInstanceStatus.DOWN));
         assertThat(owner.status("PUT", "/apps/ORDERS/a/status?value=UP")).isEqualTo(403);
         assertThat(owner.status("DELETE", "/apps/ORDERS/a")).isEqualTo(200);
 
@@ -387,7 +387,7 @@ class EurekaInstanceWriterTest {
                 "'port': {'number': 80}",
                 "'securePort': {'$': -443, '@enabled': true}",
                 "'instanceId': 'a\\u0001b'",
-                "'metadata': {'a': '" + "x".repeat(InstanceOrigin.MAX_DOCUMENT_BYTES) + "'}",
+                "'metadata': {'a': '" + "x".repeat(ProtocolSpecificData.MAX_DOCUMENT_BYTES) + "'}",
                 "'countryId': 1e30",
                 "'metadata': []",
                 "'vipAddress': {}",
@@ -400,7 +400,7 @@ class EurekaInstanceWriterTest {
             assertThat(response.body()).startsWith("{\"error\":\"" + invalid.split("'", 3)[1]);
         }
         String huge = EurekaTestClient.instance(
-                        "ORDERS/a", "'sid': '" + "x".repeat(InstanceOrigin.MAX_DOCUMENT_BYTES) + "'")
+                        "ORDERS/a", "'sid': '" + "x".repeat(ProtocolSpecificData.MAX_DOCUMENT_BYTES) + "'")
                 .toString();
         for (String body : List.of("", "null", "[]", "{", "<instance>", huge)) {
             assertThat(client.send("POST", "/apps/ORDERS", body).status()).isEqualTo(400);

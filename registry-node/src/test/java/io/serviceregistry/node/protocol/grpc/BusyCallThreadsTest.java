@@ -17,7 +17,7 @@ import io.serviceregistry.node.net.limits.PortLimitKind;
 import io.serviceregistry.node.net.limits.PortLimits;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.RequestMemoryAssertions;
-import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.protocol.grpc.service.KeepAliveStream;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
@@ -69,7 +69,7 @@ class BusyCallThreadsTest {
     void open() throws Exception {
         fixture = GrpcApiFixture.open();
         server = new GrpcServer(
-                new PortListener(
+                new ListenerSettings(
                         "grpc",
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                         PlaintextFixtures.TLS,

@@ -26,8 +26,8 @@ import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
 import io.serviceregistry.node.api.operation.WatchOperations;
-import io.serviceregistry.node.api.request.ApiAction;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.RequestIdGenerator;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.boot.FreePorts;
@@ -44,7 +44,7 @@ import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
-import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.peer.ForwardedWriteHandler;
 import io.serviceregistry.node.peer.PeerGrpcService;
@@ -110,7 +110,7 @@ public final class GrpcApiFixture implements AutoCloseable {
     /** Runs before each read barrier, to simulate changes that the node learns of only from the leader. */
     public volatile Runnable beforeBarrier = () -> {};
     /** Runs at each admission check, to inject an event between two steps of a call. */
-    public volatile Consumer<ApiAction> onAdmission = action -> {};
+    public volatile Consumer<ApiRequestKind> onAdmission = action -> {};
 
     /** The caller and action of each admission check, in order. */
     public final Queue<Admission> admissions = new ConcurrentLinkedQueue<>();
@@ -139,7 +139,7 @@ public final class GrpcApiFixture implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     /** One recorded admission check. */
-    public record Admission(ApiCaller caller, ApiAction action) {}
+    public record Admission(ApiCaller caller, ApiRequestKind action) {}
 
     private GrpcApiFixture(
             RateLimitConfig rateLimits,
@@ -221,8 +221,8 @@ public final class GrpcApiFixture implements AutoCloseable {
         return new GrpcApiFixture(AuthFixtures.NO_RATE_LIMITS, LIMITS, forwarded, readIndexes);
     }
 
-    public static PortListener loopback(String key, int port) {
-        return new PortListener(
+    public static ListenerSettings loopback(String key, int port) {
+        return new ListenerSettings(
                 key,
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 PlaintextFixtures.TLS,

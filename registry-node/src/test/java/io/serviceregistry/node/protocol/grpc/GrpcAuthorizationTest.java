@@ -9,7 +9,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.serviceregistry.node.api.request.ApiAction;
+import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.testkit.RequiredPermission;
@@ -34,41 +34,41 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class GrpcAuthorizationTest {
     private static final List<Row> TABLE = List.of(
-            new Row("Register", RequiredPermission.REGISTER, ApiAction.REGISTER),
-            new Row("Update", RequiredPermission.REGISTER, ApiAction.REGISTER),
-            new Row("ReportCheck", RequiredPermission.REGISTER, ApiAction.REGISTER),
-            new Row("Deregister", RequiredPermission.REGISTER, ApiAction.REGISTER),
-            new Row("Renew", RequiredPermission.REGISTER, ApiAction.RENEW),
-            new Row("KeepAlive", RequiredPermission.REGISTER, ApiAction.RENEW),
-            new Row("Discover", RequiredPermission.DISCOVER, ApiAction.READ),
-            new Row("GetInstance", RequiredPermission.DISCOVER, ApiAction.READ),
-            new Row("ListServices", RequiredPermission.DISCOVER, ApiAction.READ),
-            new Row("ListNamespaces", RequiredPermission.DISCOVER, ApiAction.READ),
-            new Row("ListChanges", RequiredPermission.DISCOVER, ApiAction.READ),
-            new Row("Watch", RequiredPermission.DISCOVER, ApiAction.WATCH),
-            new Row("Status", RequiredPermission.ANY_GRANT, ApiAction.LOOK),
-            new Row("ListMembers", RequiredPermission.ANY_GRANT, ApiAction.LOOK),
-            new Row("ListClusterEvents", RequiredPermission.ANY_GRANT, ApiAction.LOOK),
-            new Row("TransferLeadership", RequiredPermission.OPERATE, ApiAction.MANAGE),
-            new Row("AddMember", RequiredPermission.OPERATE, ApiAction.MANAGE),
-            new Row("RemoveMember", RequiredPermission.OPERATE, ApiAction.MANAGE),
-            new Row("ReplaceMember", RequiredPermission.OPERATE, ApiAction.MANAGE),
-            new Row("SetOverride", RequiredPermission.OPERATE, ApiAction.OVERRULE),
-            new Row("ClearOverride", RequiredPermission.OPERATE, ApiAction.OVERRULE),
-            new Row("ReleaseHold", RequiredPermission.OPERATE, ApiAction.OVERRULE),
-            new Row("ListOverrides", RequiredPermission.OPERATE, ApiAction.READ),
-            new Row("ListHistory", RequiredPermission.OPERATE, ApiAction.READ),
-            new Row("Backup", RequiredPermission.ADMIN, ApiAction.BACK_UP),
-            new Row("WhoAmI", RequiredPermission.NOTHING, ApiAction.LOOK),
-            new Row("SetGrant", RequiredPermission.ADMIN, ApiAction.GRANT),
-            new Row("RevokeGrant", RequiredPermission.ADMIN, ApiAction.GRANT),
-            new Row("SetAccessMode", RequiredPermission.ADMIN, ApiAction.GRANT),
-            new Row("ListGrants", RequiredPermission.ADMIN, ApiAction.READ),
-            new Row("ListMissingRights", RequiredPermission.ADMIN, ApiAction.READ));
+            new Row("Register", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
+            new Row("Update", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
+            new Row("ReportCheck", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
+            new Row("Deregister", RequiredPermission.REGISTER, ApiRequestKind.REGISTER),
+            new Row("Renew", RequiredPermission.REGISTER, ApiRequestKind.RENEW),
+            new Row("KeepAlive", RequiredPermission.REGISTER, ApiRequestKind.RENEW),
+            new Row("Discover", RequiredPermission.DISCOVER, ApiRequestKind.READ),
+            new Row("GetInstance", RequiredPermission.DISCOVER, ApiRequestKind.READ),
+            new Row("ListServices", RequiredPermission.DISCOVER, ApiRequestKind.READ),
+            new Row("ListNamespaces", RequiredPermission.DISCOVER, ApiRequestKind.READ),
+            new Row("ListChanges", RequiredPermission.DISCOVER, ApiRequestKind.READ),
+            new Row("Watch", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
+            new Row("Status", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
+            new Row("ListMembers", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
+            new Row("ListClusterEvents", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
+            new Row("TransferLeadership", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
+            new Row("AddMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
+            new Row("RemoveMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
+            new Row("ReplaceMember", RequiredPermission.OPERATE, ApiRequestKind.MANAGE),
+            new Row("SetOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
+            new Row("ClearOverride", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
+            new Row("ReleaseHold", RequiredPermission.OPERATE, ApiRequestKind.OVERRULE),
+            new Row("ListOverrides", RequiredPermission.OPERATE, ApiRequestKind.READ),
+            new Row("ListHistory", RequiredPermission.OPERATE, ApiRequestKind.READ),
+            new Row("Backup", RequiredPermission.ADMIN, ApiRequestKind.BACK_UP),
+            new Row("WhoAmI", RequiredPermission.NOTHING, ApiRequestKind.LOOK),
+            new Row("SetGrant", RequiredPermission.ADMIN, ApiRequestKind.GRANT),
+            new Row("RevokeGrant", RequiredPermission.ADMIN, ApiRequestKind.GRANT),
+            new Row("SetAccessMode", RequiredPermission.ADMIN, ApiRequestKind.GRANT),
+            new Row("ListGrants", RequiredPermission.ADMIN, ApiRequestKind.READ),
+            new Row("ListMissingRights", RequiredPermission.ADMIN, ApiRequestKind.READ));
 
     private static GrpcApiFixture fixture;
 
-    record Row(String method, RequiredPermission right, ApiAction action) {}
+    record Row(String method, RequiredPermission right, ApiRequestKind action) {}
 
     @BeforeAll
     static void open() throws Exception {

@@ -14,8 +14,8 @@ import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.NotServingException;
 import io.serviceregistry.node.api.error.RevisionInFutureException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
-import io.serviceregistry.node.api.view.ReadView;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.command.CommandPosition;
@@ -173,7 +173,8 @@ class GrpcErrorMapperTest {
     void instanceNotFoundIdentifiesTheStateThatWasRead() {
         RegistryState state = new RegistryState(StateImage.empty());
         state.beginEntry(new LogEntryHeader(1, 41, 1, 0));
-        ReadView from = new ReadView(new CatalogView(state.image()), OptionalLong.of(7), Permissions.NONE);
+        AuthorizedReadView from =
+                new AuthorizedReadView(new CatalogView(state.image()), OptionalLong.of(7), Permissions.NONE);
         InstanceKey key = InstanceKey.of("default", "payments", "i-1");
         assertThat(GrpcErrorDetails.info(
                                 GrpcErrorMapper.toStatus(new NoSuchInstanceException(key, from), CallKind.READ))

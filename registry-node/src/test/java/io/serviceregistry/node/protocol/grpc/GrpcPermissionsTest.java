@@ -15,7 +15,7 @@ import io.serviceregistry.node.config.section.RateLimitConfig;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -107,8 +107,8 @@ class GrpcPermissionsTest {
     @Test
     void listsOmitForbiddenServices() {
         fixture.applyAsOperator(
-                Fixtures.override(OverrideScope.of(Fixtures.service("orders")), DeclaredStatus.DOWN),
-                Fixtures.override(OverrideScope.of(Fixtures.service("payments")), DeclaredStatus.DOWN),
+                Fixtures.override(OverrideScope.of(Fixtures.service("orders")), DeclaredInstanceStatus.DOWN),
+                Fixtures.override(OverrideScope.of(Fixtures.service("payments")), DeclaredInstanceStatus.DOWN),
                 grant("look"));
         var discovery = DiscoveryServiceGrpc.newBlockingStub(fixture.channel(PAY));
 

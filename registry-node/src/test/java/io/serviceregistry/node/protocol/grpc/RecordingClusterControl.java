@@ -1,14 +1,14 @@
 package io.serviceregistry.node.protocol.grpc;
 
-import io.serviceregistry.node.api.cluster.ClusterControl;
+import io.serviceregistry.node.api.cluster.ClusterMembershipControl;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A fake {@link ClusterControl} that records every request and reports success. */
-public final class RecordingClusterControl implements ClusterControl {
+/** A fake {@link ClusterMembershipControl} that records every request and reports success. */
+public final class RecordingClusterControl implements ClusterMembershipControl {
     public final List<Optional<String>> transfers = new ArrayList<>();
     public final List<ClusterMember> added = new ArrayList<>();
     public final List<String> removed = new ArrayList<>();

@@ -8,7 +8,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
-import io.serviceregistry.node.config.section.UiConfig;
+import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -28,7 +28,7 @@ class CrossOriginPolicyTest {
             ClusterConfigs.withHttpAddresses(
                     "127.0.0.1:7501", "registry-2.example.com:7501", "[fd00::3]:7501", "registry-4:80"),
             NodeTlsMode.OFF,
-            new UiConfig(List.of("HTTPS://LB.example.com:443/", "http://lb.example.com:8080")));
+            new WebUiConfig(List.of("HTTPS://LB.example.com:443/", "http://lb.example.com:8080")));
 
     private final AtomicInteger changes = new AtomicInteger();
     private HttpServerFixture http;
@@ -71,7 +71,7 @@ class CrossOriginPolicyTest {
                     }
                 },
                 NodeTlsMode.OFF,
-                UiConfig.DEFAULT);
+                WebUiConfig.DEFAULT);
         assertThat(rules.allowsWrite("http://old.example:7501", "old.example:7501"))
                 .isTrue();
         assertThat(rules.allowsWrite("http://new.example:7501", "new.example:7501"))

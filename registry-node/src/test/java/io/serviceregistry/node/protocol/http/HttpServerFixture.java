@@ -17,7 +17,7 @@ import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
-import io.serviceregistry.node.net.listener.PortListener;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.testkit.AuthFixtures;
@@ -63,7 +63,7 @@ public final class HttpServerFixture implements AutoCloseable {
             throws Exception {
         barrier.complete(log.views().current());
         server = new HttpServer(
-                new PortListener(
+                new ListenerSettings(
                         "cluster.members[0].http",
                         new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0),
                         PlaintextFixtures.TLS,

@@ -13,8 +13,8 @@ import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
+import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.listener.PortInUseException;
-import io.serviceregistry.node.net.listener.PortListener;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
@@ -215,7 +215,7 @@ class HttpServerIntegrationTest {
             });
         };
         return new HttpServer(
-                new PortListener(
+                new ListenerSettings(
                         "cluster.members[0].http",
                         new InetSocketAddress("127.0.0.1", port),
                         PlaintextFixtures.TLS,

@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.prometheus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -73,7 +73,7 @@ class ScrapeTargetRoutesTest {
     @Test
     void filtersTargetsLikeDiscovery() throws Exception {
         register(spec("default", "payments", "p1", "http://10.0.0.1:80"));
-        register(spec("default", "payments", "p2", "http://10.0.0.2:80").withStatus(DeclaredStatus.DOWN));
+        register(spec("default", "payments", "p2", "http://10.0.0.2:80").withStatus(DeclaredInstanceStatus.DOWN));
         register(spec("default", "orders", "o1", "http://10.0.0.3:80").withMetadata(Fixtures.metadata("version", "3")));
         register(spec("other", "payments", "x1", "http://10.0.0.4:80"));
         register(spec("default", "quiet", "q1"));

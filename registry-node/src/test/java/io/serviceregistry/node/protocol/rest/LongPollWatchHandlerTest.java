@@ -88,8 +88,8 @@ class LongPollWatchHandlerTest {
     /** HAProxy's server timeout is usually 50 seconds; that of nginx and of load balancers is 60. */
     @Test
     void capsTheWaitBelowProxyTimeouts() {
-        assertThat(WatchHandler.parseWait("60s")).isBetween(Duration.ofSeconds(40), Duration.ofSeconds(49));
-        assertThat(WatchHandler.parseWait("30s")).isEqualTo(Duration.ofSeconds(30));
+        assertThat(RestWatchHandler.parseWait("60s")).isBetween(Duration.ofSeconds(40), Duration.ofSeconds(49));
+        assertThat(RestWatchHandler.parseWait("30s")).isEqualTo(Duration.ofSeconds(30));
     }
 
     @Test

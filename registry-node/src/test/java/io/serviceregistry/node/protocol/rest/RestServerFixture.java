@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.serviceregistry.node.config.section.UiConfig;
+import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
@@ -43,7 +43,7 @@ final class RestServerFixture implements AutoCloseable {
                 GrpcApiFixture.loopback("cluster.members[0].http", 0),
                 List.of(
                         new CrossOriginPolicy(
-                                ClusterConfigs.withHttpAddresses(MEMBER), NodeTlsMode.OFF, UiConfig.DEFAULT),
+                                ClusterConfigs.withHttpAddresses(MEMBER), NodeTlsMode.OFF, WebUiConfig.DEFAULT),
                         new MemoryLimitedResponses(node.responseMemory),
                         new RestRoutes(
                                 new InProcessGrpcInvoker(node.services, MAX_BYTES),

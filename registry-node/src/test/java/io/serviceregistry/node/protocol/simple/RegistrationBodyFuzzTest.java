@@ -27,7 +27,8 @@ class RegistrationBodyFuzzTest {
                 bytes -> {
                     LenientJsonObject body = LenientJsonObject.of(JsonRequestParser.read(
                             AggregatedHttpRequest.of(HttpMethod.POST, "/register", MediaType.JSON, bytes)));
-                    RegistrationBodyMapper.draft(InstanceReference.read(BodyFormat.detect(body), body), body);
+                    RegistrationBodyMapper.draft(
+                            SimpleApiInstanceRef.read(SimpleApiBodyFormat.detect(body), body), body);
                 });
     }
 }

@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.simple;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.serviceregistry.node.config.section.UiConfig;
+import io.serviceregistry.node.config.section.WebUiConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -148,7 +148,9 @@ class SimpleApiIntegrationTest {
             HttpRoutes small = new SimpleApiRoutes(http.registrations(), http.discovery(), http::status, new Random(1));
             try (HttpServerFixture guarded = HttpServerFixture.open(fixture -> server -> {
                 new CrossOriginPolicy(
-                                ClusterConfigs.withHttpAddresses("127.0.0.2:7501"), NodeTlsMode.OFF, UiConfig.DEFAULT)
+                                ClusterConfigs.withHttpAddresses("127.0.0.2:7501"),
+                                NodeTlsMode.OFF,
+                                WebUiConfig.DEFAULT)
                         .addTo(server);
                 small.addTo(server);
             })) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.serviceregistry.node.raft.storage.LogLowWaterMark.Mark;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.raft.storage.LogSegmentFiles.Segment;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.io.IOException;
@@ -91,14 +91,14 @@ class LogFilesFuzzTest {
     void aDamagedMarkFileNeverYieldsAWrongMark() throws IOException {
         Path file = root.resolve("mark");
         Mark raised = new Mark(3, 40);
-        LogLowWaterMark.open(file).raise(raised);
+        DurableLogIndexFile.open(file).raise(raised);
 
         ParserFuzzer.bytes(
                 getClass(),
                 Files.readAllBytes(file),
                 DamagedLogException.class,
-                bytes -> assertThat(
-                                LogLowWaterMark.open(Files.write(file, bytes)).mark())
+                bytes -> assertThat(DurableLogIndexFile.open(Files.write(file, bytes))
+                                .mark())
                         .isIn(Mark.NONE, raised));
     }
 

@@ -9,7 +9,7 @@ import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
-import io.serviceregistry.node.raft.storage.LogLowWaterMark.Mark;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,7 @@ class LogSalvageTest {
         group = Files.createDirectories(
                 storage.resolve(RaftPaths.groupUuid(CLUSTER).toString()));
         current = TestRaftLogs.write(group, LAST + 1, index -> LogEntryCodec.encode(entry(index)));
-        LogLowWaterMark.open(RaftPaths.lowWaterFile(storage)).raise(new Mark(1, MARK));
+        DurableLogIndexFile.open(RaftPaths.lowWaterFile(storage)).raise(new Mark(1, MARK));
     }
 
     @Test

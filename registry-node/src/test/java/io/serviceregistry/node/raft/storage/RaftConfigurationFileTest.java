@@ -3,7 +3,7 @@ package io.serviceregistry.node.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.storage.file.RepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ class RaftConfigurationFileTest {
     }
 
     private LogEntryProto afterRestart() throws IOException {
-        new RaftConfigurationFile(group).recover(false, new RepairRecorder(group));
+        new RaftConfigurationFile(group).recover(false, new StorageRepairRecorder(group));
         return LogEntryProto.parseFrom(Files.readAllBytes(stored));
     }
 

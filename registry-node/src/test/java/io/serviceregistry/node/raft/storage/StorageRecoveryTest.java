@@ -3,9 +3,9 @@ package io.serviceregistry.node.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.serviceregistry.node.raft.storage.LogLowWaterMark.Mark;
+import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.raft.storage.LogSegmentFiles.Segment;
-import io.serviceregistry.node.storage.file.RepairRecorder.Kind;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder.Kind;
 import io.serviceregistry.node.testkit.SeededProperty;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,8 +42,8 @@ class StorageRecoveryTest {
         group = storage.resolve(RaftPaths.groupUuid(TestSnapshots.CLUSTER).toString());
         Path current = TestRaftLogs.write(group, (int) LAST + 1);
         TermAndVoteFile.write(current, 1, "n2");
-        LogLowWaterMark.create(RaftPaths.lowWaterFile(storage), new Mark(1, 2));
-        LogLowWaterMark.create(AcknowledgedIndexMark.file(storage), ALL);
+        DurableLogIndexFile.create(RaftPaths.lowWaterFile(storage), new Mark(1, 2));
+        DurableLogIndexFile.create(AcknowledgedIndexFile.file(storage), ALL);
         segments = LogSegmentFiles.list(current);
         assertThat(segments).as("closed ones and an open one").hasSizeGreaterThan(2);
     }
@@ -240,13 +240,13 @@ class StorageRecoveryTest {
 
     @Test
     void aDamagedMarkIsRecreatedAndCounted() throws IOException {
-        for (Path mark : List.of(RaftPaths.lowWaterFile(storage), AcknowledgedIndexMark.file(storage))) {
+        for (Path mark : List.of(RaftPaths.lowWaterFile(storage), AcknowledgedIndexFile.file(storage))) {
             Files.write(mark, new byte[3]);
 
             StorageRecovery recovered = recover(1);
 
             assertThat(recovered.repairs().count(Kind.METADATA)).isOne();
-            assertThat(LogLowWaterMark.read(mark)).isPresent();
+            assertThat(DurableLogIndexFile.read(mark)).isPresent();
         }
     }
 

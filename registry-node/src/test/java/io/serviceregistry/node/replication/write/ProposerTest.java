@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProposerTest {
-    private static final Duration BATCH_DELAY = Duration.ofNanos(WriteConfig.BATCH_DELAY_NANOS);
+    private static final Duration BATCH_DELAY = Duration.ofNanos(WriteBatchConfig.BATCH_DELAY_NANOS);
     private static final Duration TICK = Duration.ofMillis(50);
     private static final Command TASK_COMMAND = new EndDue(7);
 
@@ -494,7 +494,7 @@ class ProposerTest {
                 log.views(),
                 queues,
                 List.of(only),
-                WriteConfig.of(TICK, WriteQueueLimits.DEFAULT, settings),
+                WriteBatchConfig.of(TICK, WriteQueueLimits.DEFAULT, settings),
                 () -> 0,
                 Runnable::run,
                 (write, failure) -> failed.add(write));

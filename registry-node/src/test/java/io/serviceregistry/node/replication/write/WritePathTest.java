@@ -55,7 +55,7 @@ class WritePathTest {
                 peers,
                 log.views(),
                 List.of(),
-                WriteConfig.of(tick, new WriteQueueLimits(3, 1 << 20), ClusterSettings.DEFAULT),
+                WriteBatchConfig.of(tick, new WriteQueueLimits(3, 1 << 20), ClusterSettings.DEFAULT),
                 clock,
                 scheduler,
                 scheduler,
@@ -339,7 +339,7 @@ class WritePathTest {
                 work();
                 assertThat(peers.forwards()).hasSize(i);
 
-                clock.advance(Duration.ofNanos(WriteConfig.BATCH_DELAY_NANOS));
+                clock.advance(Duration.ofNanos(WriteBatchConfig.BATCH_DELAY_NANOS));
             }
         }
 

@@ -20,11 +20,11 @@ class RedundantFileTest {
     private Path directory;
 
     private RedundantFile file;
-    private RepairRecorder repairs;
+    private StorageRepairRecorder repairs;
 
     @BeforeEach
     void write() throws IOException {
-        repairs = new RepairRecorder(directory);
+        repairs = new StorageRepairRecorder(directory);
         file = new RedundantFile(directory.resolve("vote"), "A vote.");
         file.write(term("12"));
     }
@@ -54,7 +54,7 @@ class RedundantFileTest {
         assertThat(file.recover(repairs)).contains(term("12"));
 
         assertThat(directory.resolve("vote")).hasSameBinaryContentAs(directory.resolve("vote.copy"));
-        assertThat(repairs.count(RepairRecorder.Kind.METADATA)).isOne();
+        assertThat(repairs.count(StorageRepairRecorder.Kind.METADATA)).isOne();
     }
 
     @Test
@@ -67,7 +67,7 @@ class RedundantFileTest {
         Files.delete(directory.resolve("vote"));
 
         assertThat(file.read()).contains(term("13"));
-        assertThat(repairs.count(RepairRecorder.Kind.METADATA)).isZero();
+        assertThat(repairs.count(StorageRepairRecorder.Kind.METADATA)).isZero();
     }
 
     @Test

@@ -16,7 +16,7 @@ import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.sync.Reconciler;
-import io.serviceregistry.node.sync.bridge.LocalRegistry;
+import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 class ConsulBridgeTest {
     private final ConsulApiFixture registry = new ConsulApiFixture();
     private final FakeConsul consul = new FakeConsul();
-    private final LocalRegistry local =
-            new LocalRegistry("local", registry.node.useCases, () -> 1, registry.node.clock);
+    private final BridgeRegistryAccess local =
+            new BridgeRegistryAccess("local", registry.node.useCases, () -> 1, registry.node.clock);
     private final ConsulBridge bridge = newBridge();
 
     ConsulBridgeTest() throws Exception {

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.access.SetClosed;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.command.ClearOverride;
 import io.serviceregistry.node.protocol.eureka.EurekaApiFixture;
@@ -15,7 +15,7 @@ import io.serviceregistry.node.protocol.eureka.EurekaApiServer;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient;
 import io.serviceregistry.node.protocol.eureka.EurekaTestClient.Response;
 import io.serviceregistry.node.replication.NoQuorumException;
-import io.serviceregistry.node.sync.bridge.LocalRegistry;
+import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import io.serviceregistry.node.testkit.Fixtures;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
@@ -40,7 +40,7 @@ class EurekaReplicationTest {
     private final EurekaBridge replicator = new EurekaBridge(
             ServerUrl.parse("eureka.peers", eureka.url()),
             "default",
-            new LocalRegistry("local", api.node.useCases, api.leaderTerm::get, api.node.clock));
+            new BridgeRegistryAccess("local", api.node.useCases, api.leaderTerm::get, api.node.clock));
 
     @BeforeEach
     void connect() {
@@ -103,7 +103,7 @@ class EurekaReplicationTest {
         runRoundAfter(25);
         assertThat(eureka.instances).containsOnlyKeys("a", "b");
 
-        api.apply(Fixtures.override("billing/b", DeclaredStatus.DRAINING));
+        api.apply(Fixtures.override("billing/b", DeclaredInstanceStatus.DRAINING));
         replicator.runRound();
         assertThat(eureka.statuses).containsEntry("BILLING/b", "OUT_OF_SERVICE");
         api.apply(new ClearOverride(OverrideScope.of(Fixtures.key("billing/b"))));

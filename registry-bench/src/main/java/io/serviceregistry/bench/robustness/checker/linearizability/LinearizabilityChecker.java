@@ -12,7 +12,7 @@ import java.util.List;
  * Searches for a linearization: an order of operations that respects both real time and a sequential specification.
  *
  * <p>The search is depth-first over the operations that may come next, which are those called before any remaining operation returned. It
- * skips configurations that it has already visited ({@link VisitedConfigurations}). Three more optimizations prune the search without losing any
+ * skips configurations that it has already visited ({@link VisitedSearchStates}). Three more optimizations prune the search without losing any
  * linearization:
  *
  * <ul>
@@ -60,7 +60,7 @@ public final class LinearizabilityChecker<S, O> {
     private final List<TimedOperation<O>> calls;
     private final List<List<O>> parts;
     private final long maxSteps;
-    private final VisitedConfigurations<S> tried = new VisitedConfigurations<>();
+    private final VisitedSearchStates<S> tried = new VisitedSearchStates<>();
     private final int required;
     private long stepCount;
     private int furthest = -1;
@@ -194,7 +194,7 @@ public final class LinearizabilityChecker<S, O> {
         private final O part;
         private final long by;
         private final List<Integer> indeterminate = new ArrayList<>();
-        private final VisitedConfigurations<S> before = new VisitedConfigurations<>();
+        private final VisitedSearchStates<S> before = new VisitedSearchStates<>();
         private final Deque<SearchNode<S>> unexplored = new ArrayDeque<>();
         private final Deque<SearchNode<S>> found = new ArrayDeque<>();
 

@@ -3,9 +3,9 @@ package io.serviceregistry.bench.robustness.checker.linearizability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityChecker.Verdict;
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation.Condition;
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation.Content;
-import io.serviceregistry.bench.robustness.checker.linearizability.ServiceOperation.ObservedInstance;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Condition;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Content;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.ObservedInstance;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class LinearizabilityCheckerTest {
     private static final int HISTORIES = 6_000;
     private static final long MAX_STEPS = 1_000_000;
-    private static final ServiceSpecification SERVICE = ServiceSpecification.of(
-            List.of(new ServiceOperation.Renew("a", 1, ""), new ServiceOperation.Renew("b", 1, "")));
+    private static final ServiceSequentialModel SERVICE = ServiceSequentialModel.of(
+            List.of(new LinearizabilityOperation.Renew("a", 1, ""), new LinearizabilityOperation.Renew("b", 1, "")));
 
     @Test
     void agreesWithBruteForceSearch() {
@@ -27,7 +27,7 @@ class LinearizabilityCheckerTest {
         int linearizable = 0;
         int optional = 0;
         for (int i = 0; i < HISTORIES; i++) {
-            List<TimedOperation<ServiceOperation>> calls = randomHistory(random);
+            List<TimedOperation<LinearizabilityOperation>> calls = randomHistory(random);
             boolean expected = hasOrder(calls, new BitSet(), SERVICE.initial());
             assertThat(LinearizabilityChecker.check(SERVICE, calls, MAX_STEPS).verdict())
                     .as("history %s: %s", i, calls)
@@ -40,7 +40,8 @@ class LinearizabilityCheckerTest {
     }
 
     /** Searches for a linearization by brute force, trying every operation that no remaining operation precedes in real time. */
-    private static boolean hasOrder(List<TimedOperation<ServiceOperation>> calls, BitSet done, ServiceState state) {
+    private static boolean hasOrder(
+            List<TimedOperation<LinearizabilityOperation>> calls, BitSet done, LinearizabilityState state) {
         long by = TimedOperation.NEVER; // the next operation takes effect before the earliest remaining return
         for (int i = done.nextClearBit(0); i < calls.size(); i = done.nextClearBit(i + 1)) {
             by = Math.min(by, calls.get(i).returnNanos());
@@ -49,9 +50,9 @@ class LinearizabilityCheckerTest {
             return true;
         }
         for (int i = done.nextClearBit(0); i < calls.size(); i = done.nextClearBit(i + 1)) {
-            TimedOperation<ServiceOperation> call = calls.get(i);
+            TimedOperation<LinearizabilityOperation> call = calls.get(i);
             if (isFirst(call, calls, done)) {
-                for (ServiceState next : SERVICE.next(state, call.operation(), call.callNanos(), by)) {
+                for (LinearizabilityState next : SERVICE.next(state, call.operation(), call.callNanos(), by)) {
                     BitSet more = (BitSet) done.clone();
                     more.set(i);
                     if (hasOrder(calls, more, next)) {
@@ -64,7 +65,9 @@ class LinearizabilityCheckerTest {
     }
 
     private static boolean isFirst(
-            TimedOperation<ServiceOperation> call, List<TimedOperation<ServiceOperation>> calls, BitSet done) {
+            TimedOperation<LinearizabilityOperation> call,
+            List<TimedOperation<LinearizabilityOperation>> calls,
+            BitSet done) {
         for (int i = done.nextClearBit(0); i < calls.size(); i = done.nextClearBit(i + 1)) {
             if (calls.get(i).returnNanos() < call.callNanos()) {
                 return false;
@@ -73,8 +76,8 @@ class LinearizabilityCheckerTest {
         return true;
     }
 
-    private static List<TimedOperation<ServiceOperation>> randomHistory(SplittableRandom random) {
-        List<TimedOperation<ServiceOperation>> calls = new ArrayList<>();
+    private static List<TimedOperation<LinearizabilityOperation>> randomHistory(SplittableRandom random) {
+        List<TimedOperation<LinearizabilityOperation>> calls = new ArrayList<>();
         long leases = 0;
         for (int i = 2 + random.nextInt(5); i > 0; i--) {
             long call = random.nextInt(20);
@@ -87,13 +90,13 @@ class LinearizabilityCheckerTest {
                     calls.add(new TimedOperation<>(register(instance, random, completed, ++leases), call, end));
                 case 2 ->
                     calls.add(new TimedOperation<>(
-                            new ServiceOperation.Renew(
+                            new LinearizabilityOperation.Renew(
                                     instance, lease, completed ? random.nextInt(4) == 0 ? "UNKNOWN" : "RENEWED" : ""),
                             call,
                             end));
                 case 3 ->
                     calls.add(new TimedOperation<>(
-                            new ServiceOperation.Deregister(
+                            new LinearizabilityOperation.Deregister(
                                     instance,
                                     random.nextBoolean() ? 0 : lease,
                                     completed,
@@ -102,7 +105,7 @@ class LinearizabilityCheckerTest {
                             end));
                 case 4 ->
                     calls.add(new TimedOperation<>(
-                            new ServiceOperation.Update(
+                            new LinearizabilityOperation.Update(
                                     instance,
                                     0,
                                     0,
@@ -119,10 +122,10 @@ class LinearizabilityCheckerTest {
         return calls;
     }
 
-    private static ServiceOperation.Register register(
+    private static LinearizabilityOperation.Register register(
             String instance, SplittableRandom random, boolean completed, long lease) {
         boolean rejected = completed && random.nextInt(5) == 0;
-        return new ServiceOperation.Register(
+        return new LinearizabilityOperation.Register(
                 instance,
                 new Content("v" + random.nextInt(3), "UP"),
                 rejected ? Condition.IF_ABSENT : Condition.NONE,
@@ -134,13 +137,13 @@ class LinearizabilityCheckerTest {
                 completed ? lease : 0);
     }
 
-    private static ServiceOperation.Read read(SplittableRandom random, long lease) {
+    private static LinearizabilityOperation.Read read(SplittableRandom random, long lease) {
         ObservedInstance seen = new ObservedInstance(
                 lease, 10 + random.nextInt(3), new Content("v" + random.nextInt(3), "UP"), false, false);
         return switch (random.nextInt(5)) {
-            case 0, 1 -> new ServiceOperation.Read(Map.of(), true, Optional.of("a"));
+            case 0, 1 -> new LinearizabilityOperation.Read(Map.of(), true, Optional.of("a"));
             case 2 ->
-                new ServiceOperation.Read(
+                new LinearizabilityOperation.Read(
                         Map.of(
                                 "a",
                                 seen,
@@ -149,29 +152,31 @@ class LinearizabilityCheckerTest {
                                         lease + 1, 10, new Content("v" + random.nextInt(3), "UP"), false, false)),
                         true,
                         Optional.empty());
-            default -> new ServiceOperation.Read(Map.of("a", seen), random.nextBoolean(), Optional.empty());
+            default -> new LinearizabilityOperation.Read(Map.of("a", seen), random.nextBoolean(), Optional.empty());
         };
     }
 
     @Test
     void reportsUndecidedAtTheStepLimit() {
-        List<TimedOperation<ServiceOperation>> calls = new ArrayList<>();
+        List<TimedOperation<LinearizabilityOperation>> calls = new ArrayList<>();
         for (int i = 1; i <= 14; i++) {
             calls.add(new TimedOperation<>(register("a", new SplittableRandom(i), false, i), 0, TimedOperation.NEVER));
         }
         ObservedInstance never = new ObservedInstance(99, 99, new Content("never written", "UP"), false, false);
-        calls.add(new TimedOperation<>(new ServiceOperation.Read(Map.of("a", never), true, Optional.empty()), 10, 20));
+        calls.add(new TimedOperation<>(
+                new LinearizabilityOperation.Read(Map.of("a", never), true, Optional.empty()), 10, 20));
         assertThat(LinearizabilityChecker.check(SERVICE, calls, 20).verdict()).isEqualTo(Verdict.UNDECIDED);
     }
 
     @Test
     void decidesManyIndeterminateWritesInFewSteps() {
-        List<TimedOperation<ServiceOperation>> calls = new ArrayList<>();
+        List<TimedOperation<LinearizabilityOperation>> calls = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             for (String instance : List.of("a", "b")) {
                 Content content = new Content("v" + i, "UP");
                 calls.add(new TimedOperation<>(
-                        new ServiceOperation.Register(instance, content, Condition.NONE, 0, 0, -1, false, "", 0),
+                        new LinearizabilityOperation.Register(
+                                instance, content, Condition.NONE, 0, 0, -1, false, "", 0),
                         i,
                         TimedOperation.NEVER));
             }
@@ -186,8 +191,8 @@ class LinearizabilityCheckerTest {
                 .isEqualTo(Verdict.NOT_LINEARIZABLE);
     }
 
-    private static ServiceOperation seesBoth(String a, String b, long lease) {
-        return new ServiceOperation.Read(
+    private static LinearizabilityOperation seesBoth(String a, String b, long lease) {
+        return new LinearizabilityOperation.Read(
                 Map.of(
                         "a", new ObservedInstance(lease + a.hashCode(), lease, new Content(a, "UP"), false, false),
                         "b", new ObservedInstance(lease, lease, new Content(b, "UP"), false, false)),
@@ -197,7 +202,7 @@ class LinearizabilityCheckerTest {
 
     @Test
     void rejectsAStaleRead() {
-        List<TimedOperation<ServiceOperation>> calls = new ArrayList<>();
+        List<TimedOperation<LinearizabilityOperation>> calls = new ArrayList<>();
         calls.add(new TimedOperation<>(write("old", 1), 0, 10));
         calls.add(new TimedOperation<>(write("new", 2), 20, 30));
         calls.add(new TimedOperation<>(sees("old", 1), 25, 40));
@@ -211,27 +216,28 @@ class LinearizabilityCheckerTest {
     @Test
     void anIndeterminateRenewalMayRecoverAnExpiredLease() {
         Content content = new Content("v", "UP");
-        List<TimedOperation<ServiceOperation>> calls = new ArrayList<>();
+        List<TimedOperation<LinearizabilityOperation>> calls = new ArrayList<>();
         calls.add(new TimedOperation<>(
-                new ServiceOperation.Register("a", content, Condition.NONE, 0, 4, -1, true, "", 1), 0, 1));
+                new LinearizabilityOperation.Register("a", content, Condition.NONE, 0, 4, -1, true, "", 1), 0, 1));
         calls.add(new TimedOperation<>(sees(new ObservedInstance(1, 10, content, true, false)), 5, 6));
         calls.add(new TimedOperation<>(sees(new ObservedInstance(1, 11, content, false, false)), 8, 9));
         assertThat(LinearizabilityChecker.check(SERVICE, calls, MAX_STEPS).verdict())
                 .isEqualTo(Verdict.NOT_LINEARIZABLE);
-        calls.add(new TimedOperation<>(new ServiceOperation.Renew("a", 1, ""), 7, TimedOperation.NEVER));
+        calls.add(new TimedOperation<>(new LinearizabilityOperation.Renew("a", 1, ""), 7, TimedOperation.NEVER));
         assertThat(LinearizabilityChecker.check(SERVICE, calls, MAX_STEPS).verdict())
                 .isEqualTo(Verdict.LINEARIZABLE);
     }
 
-    private static ServiceOperation write(String value, long lease) {
-        return new ServiceOperation.Register("a", new Content(value, "UP"), Condition.NONE, 0, 0, -1, true, "", lease);
+    private static LinearizabilityOperation write(String value, long lease) {
+        return new LinearizabilityOperation.Register(
+                "a", new Content(value, "UP"), Condition.NONE, 0, 0, -1, true, "", lease);
     }
 
-    private static ServiceOperation sees(String value, long lease) {
+    private static LinearizabilityOperation sees(String value, long lease) {
         return sees(new ObservedInstance(lease, lease, new Content(value, "UP"), false, false));
     }
 
-    private static ServiceOperation sees(ObservedInstance seen) {
-        return new ServiceOperation.Read(Map.of("a", seen), true, Optional.of("a"));
+    private static LinearizabilityOperation sees(ObservedInstance seen) {
+        return new LinearizabilityOperation.Read(Map.of("a", seen), true, Optional.of("a"));
     }
 }

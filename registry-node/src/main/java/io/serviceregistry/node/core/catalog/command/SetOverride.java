@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.catalog.command;
 
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -13,7 +13,7 @@ import io.serviceregistry.node.core.permission.RequiredPermission;
  * @param expiresAfterMillis the time until the override expires, or 0 for no expiry
  */
 public record SetOverride(
-        OverrideScope scope, DeclaredStatus status, String reason, String owner, long expiresAfterMillis)
+        OverrideScope scope, DeclaredInstanceStatus status, String reason, String owner, long expiresAfterMillis)
         implements Command {
     @Override
     public int requiredLevel() {

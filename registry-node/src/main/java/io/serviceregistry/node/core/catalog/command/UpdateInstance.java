@@ -1,10 +1,10 @@
 package io.serviceregistry.node.core.catalog.command;
 
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
@@ -24,11 +24,11 @@ public record UpdateInstance(
         InstanceKey key,
         long leaseId,
         long expectedRevision,
-        @Nullable DeclaredStatus status,
+        @Nullable DeclaredInstanceStatus status,
         @Nullable SortedMap<String, String> metadata,
         @Nullable List<HealthCheck> checks,
         int weight,
-        @Nullable InstanceOrigin origin)
+        @Nullable ProtocolSpecificData origin)
         implements Command {
     public static final long ANY = 0;
     public static final int KEEP_WEIGHT = 0;
@@ -38,7 +38,7 @@ public record UpdateInstance(
             InstanceKey key,
             long leaseId,
             long expectedRevision,
-            @Nullable DeclaredStatus status,
+            @Nullable DeclaredInstanceStatus status,
             @Nullable SortedMap<String, String> metadata,
             @Nullable List<HealthCheck> checks,
             int weight) {

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.core.catalog.state;
 
-import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -30,7 +30,7 @@ public final class CatalogDomain implements Domain {
     private final InstanceCatalog catalog;
     private final OverrideTable overrides;
     private final SelfPreservation preservation;
-    private final HistoryTable history;
+    private final ChangeHistoryTable history;
     private final ChangeCollector collector;
     private final InstanceLeaseHandler expiry;
     private final InstanceCommandHandler instanceCommands;
@@ -41,14 +41,14 @@ public final class CatalogDomain implements Domain {
             LeaseDomain leases,
             TreePMap<ServiceKey, Service> services,
             TreePMap<OverrideScope, StatusOverride> overrides,
-            TreePMap<Long, RecentExpiry> expiries,
-            TreePMap<ServiceKey, PreservedService> preserved,
-            TreePMap<Long, HistoryRecord> history) {
+            TreePMap<Long, RecentLeaseExpiry> expiries,
+            TreePMap<ServiceKey, SelfPreservationPeriod> preserved,
+            TreePMap<Long, ChangeHistoryRecord> history) {
         this.context = context;
         this.catalog = new InstanceCatalog(services);
         this.overrides = new OverrideTable(overrides);
         this.preservation = new SelfPreservation(expiries, preserved, catalog.liveness(), context.timeMillis());
-        this.history = new HistoryTable(history);
+        this.history = new ChangeHistoryTable(history);
         collector = new ChangeCollector(catalog, this.overrides, preservation);
         expiry = new InstanceLeaseHandler(context, catalog, leases, preservation, collector);
         instanceCommands =
@@ -109,15 +109,15 @@ public final class CatalogDomain implements Domain {
         return overrides.map();
     }
 
-    public TreePMap<Long, RecentExpiry> expiries() {
+    public TreePMap<Long, RecentLeaseExpiry> expiries() {
         return preservation.expiries();
     }
 
-    public TreePMap<ServiceKey, PreservedService> preserved() {
+    public TreePMap<ServiceKey, SelfPreservationPeriod> preserved() {
         return preservation.preserved();
     }
 
-    public TreePMap<Long, HistoryRecord> history() {
+    public TreePMap<Long, ChangeHistoryRecord> history() {
         return history.records();
     }
 }

@@ -127,7 +127,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private void preserveIfMassExpiry(ServiceKey service) {
         if (!preservation.preserved(service)
                 && preservation.isMassExpiry(service, catalog.sizeOf(service), context.settings())) {
-            preserve(service, PreservedService.ALL);
+            preserve(service, SelfPreservationPeriod.ALL);
         }
     }
 
@@ -154,18 +154,18 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
     private void preserveIfTooFewLive(ServiceKey key) {
         Service service =
                 Objects.requireNonNull(catalog.find(key), "an expired instance stays registered until it is removed");
-        List<RecentExpiry> expiries = preservation.expiriesOf(key);
-        long minLive = PreservationThreshold.minLive(
+        List<RecentLeaseExpiry> expiries = preservation.expiriesOf(key);
+        long minLive = SelfPreservationThreshold.minLive(
                 service,
                 expiries.size(),
                 () -> oldestRenewalMillis(expiries),
                 context.settings().massExpiryPercent());
-        if (minLive != PreservedService.ALL) {
+        if (minLive != SelfPreservationPeriod.ALL) {
             preserve(key, minLive);
         }
     }
 
-    private long oldestRenewalMillis(List<RecentExpiry> expiries) {
+    private long oldestRenewalMillis(List<RecentLeaseExpiry> expiries) {
         return expiries.stream()
                 .flatMap(expiry -> Stream.ofNullable(leases.table().find(expiry.leaseId())))
                 .mapToLong(lease -> lease.deadlineMillis() - lease.ttlMillis())
@@ -175,7 +175,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
 
     private void preserve(ServiceKey service, long minLive) {
         touchPreserved(service, instance -> instance.touched(context.stamp(), ChangeReason.HELD));
-        preservation.preserve(new PreservedService(
+        preservation.preserve(new SelfPreservationPeriod(
                 service, context.timeMillis() + context.settings().maxPreservationMillis(), minLive));
     }
 
@@ -196,7 +196,7 @@ final class InstanceLeaseHandler implements LeaseOwnerHandler {
      * the previous state. An instance that expired in this same command keeps that change reason.
      */
     private void touchPreserved(ServiceKey service, UnaryOperator<Instance> touched) {
-        for (RecentExpiry expiry : preservation.expiriesOf(service)) {
+        for (RecentLeaseExpiry expiry : preservation.expiriesOf(service)) {
             Lease lease = leases.table().find(expiry.leaseId());
             if (lease != null) {
                 changes.touch(InstanceKey.ownerOf(lease), ChangeReason.HELD);

@@ -25,7 +25,7 @@ import org.pcollections.TreePMap;
  * stay excluded.
  *
  * <p>From {@link io.serviceregistry.node.core.common.FeatureLevel#PARTITION_DETECTION}, {@link ZoneLiveness} distinguishes a partition from a service
- * failure, and {@link PreservationThreshold} determines whether a service needs self-preservation. A partition shows only gradually, as leases with
+ * failure, and {@link SelfPreservationThreshold} determines whether a service needs self-preservation. A partition shows only gradually, as leases with
  * different TTLs expire. So an expiry stays recorded after it stops counting, and a service with a short TTL is preserved along with the
  * others.
  *
@@ -37,24 +37,25 @@ final class SelfPreservation {
 
     private static final int EXPIRY = 6;
     private static final int PRESERVED = 7;
-    private static final Comparator<RecentExpiry> BY_END =
-            Comparator.comparingLong(RecentExpiry::countsUntilMillis).thenComparingLong(RecentExpiry::leaseId);
+    private static final Comparator<RecentLeaseExpiry> BY_END = Comparator.comparingLong(
+                    RecentLeaseExpiry::countsUntilMillis)
+            .thenComparingLong(RecentLeaseExpiry::leaseId);
 
-    private final FingerprintedMap<Long, RecentExpiry> expiries;
-    private final FingerprintedMap<ServiceKey, PreservedService> preserved;
+    private final FingerprintedMap<Long, RecentLeaseExpiry> expiries;
+    private final FingerprintedMap<ServiceKey, SelfPreservationPeriod> preserved;
     private final SortedMap<ServiceKey, ServiceExpiries> counts = new TreeMap<>();
 
     /** The expiries that still count toward a mass expiry, ordered by when they stop counting. Excludes services in self-preservation. */
-    private final NavigableSet<RecentExpiry> counting = new TreeSet<>(BY_END);
+    private final NavigableSet<RecentLeaseExpiry> counting = new TreeSet<>(BY_END);
 
     /** The expiries that no longer count toward a mass expiry, but are still recorded. */
-    private final NavigableSet<RecentExpiry> aged = new TreeSet<>(BY_END);
+    private final NavigableSet<RecentLeaseExpiry> aged = new TreeSet<>(BY_END);
 
     private final ZoneLiveness liveness;
 
     SelfPreservation(
-            TreePMap<Long, RecentExpiry> expiries,
-            TreePMap<ServiceKey, PreservedService> preserved,
+            TreePMap<Long, RecentLeaseExpiry> expiries,
+            TreePMap<ServiceKey, SelfPreservationPeriod> preserved,
             ZoneLiveness liveness,
             long nowMillis) {
         this.expiries = new FingerprintedMap<>(EXPIRY, expiries);
@@ -77,7 +78,7 @@ final class SelfPreservation {
 
     /** Records the expiry of a lease whose instance is in the given zone. */
     void expired(Lease lease, String zone, long nowMillis) {
-        RecentExpiry expiry = new RecentExpiry(
+        RecentLeaseExpiry expiry = new RecentLeaseExpiry(
                 lease.id(), InstanceKey.ownerOf(lease).service(), nowMillis + lease.ttlMillis(), false, zone);
         expiries.put(expiry.leaseId(), expiry);
         count(expiry, nowMillis);
@@ -85,13 +86,13 @@ final class SelfPreservation {
 
     /** Records that the registry removed an expired instance. Its expiry still counts toward a mass expiry. */
     void removed(long leaseId) {
-        RecentExpiry expiry = expiries.find(leaseId);
+        RecentLeaseExpiry expiry = expiries.find(leaseId);
         ServiceExpiries count = expiry == null ? null : counts.get(expiry.service());
         if (expiry == null || count == null || expiry.removed()) {
             return;
         }
-        RecentExpiry updated =
-                new RecentExpiry(leaseId, expiry.service(), expiry.countsUntilMillis(), true, expiry.zone());
+        RecentLeaseExpiry updated =
+                new RecentLeaseExpiry(leaseId, expiry.service(), expiry.countsUntilMillis(), true, expiry.zone());
         expiries.put(leaseId, updated);
         count.expiries.put(leaseId, updated);
         count.removed++;
@@ -107,7 +108,7 @@ final class SelfPreservation {
      * retained instance.
      */
     void recovered(long leaseId) {
-        RecentExpiry expiry = expiries.find(leaseId);
+        RecentLeaseExpiry expiry = expiries.find(leaseId);
         if (expiry != null) {
             evict(expiry);
             ServiceExpiries count = counts.get(expiry.service());
@@ -120,7 +121,7 @@ final class SelfPreservation {
     /** Stops counting the expiries whose counting period has ended by the given registry time. */
     void age(long nowMillis) {
         while (!counting.isEmpty() && counting.first().countsUntilMillis() <= nowMillis) {
-            RecentExpiry over = counting.first();
+            RecentLeaseExpiry over = counting.first();
             counting.remove(over);
             aged.add(over);
             liveness.counted(over, -1);
@@ -140,8 +141,8 @@ final class SelfPreservation {
     SortedSet<ServiceKey> affectedServices(SortedSet<String> zones) {
         boolean everywhere = zones.contains(ZoneLiveness.ALL_ZONES);
         SortedSet<ServiceKey> affected = new TreeSet<>();
-        for (NavigableSet<RecentExpiry> queue : List.of(counting, aged)) {
-            for (RecentExpiry expiry : queue) {
+        for (NavigableSet<RecentLeaseExpiry> queue : List.of(counting, aged)) {
+            for (RecentLeaseExpiry expiry : queue) {
                 if (!expiry.removed() && (everywhere || zones.contains(expiry.zone()))) {
                     affected.add(expiry.service());
                 }
@@ -162,15 +163,15 @@ final class SelfPreservation {
     }
 
     /** Returns the recorded lease expiries of a service, including those that no longer count. */
-    List<RecentExpiry> expiriesOf(ServiceKey service) {
+    List<RecentLeaseExpiry> expiriesOf(ServiceKey service) {
         ServiceExpiries count = counts.get(service);
         return count == null ? List.of() : List.copyOf(count.expiries.values());
     }
 
     /** Starts self-preservation for a service. All its recorded expiries count until self-preservation ends. */
-    void preserve(PreservedService preserve) {
+    void preserve(SelfPreservationPeriod preserve) {
         preserved.put(preserve.service(), preserve);
-        for (RecentExpiry expiry : expiriesOf(preserve.service())) {
+        for (RecentLeaseExpiry expiry : expiriesOf(preserve.service())) {
             counting.remove(expiry);
             if (aged.remove(expiry)) {
                 liveness.counted(expiry, 1);
@@ -180,9 +181,9 @@ final class SelfPreservation {
 
     /** Returns true if the service is in self-preservation and has enough live instances to leave it. */
     boolean hasRecovered(Service service) {
-        PreservedService preserve = preserved.find(service.key());
+        SelfPreservationPeriod preserve = preserved.find(service.key());
         return preserve != null
-                && preserve.minLive() != PreservedService.ALL
+                && preserve.minLive() != SelfPreservationPeriod.ALL
                 && service.instances().size() - service.lapsed() >= preserve.minLive();
     }
 
@@ -197,7 +198,7 @@ final class SelfPreservation {
     /** Returns the services whose self-preservation has reached its maximum duration. */
     List<ServiceKey> due(long nowMillis) {
         List<ServiceKey> due = new ArrayList<>();
-        for (PreservedService preserve : preserved.map().values()) {
+        for (SelfPreservationPeriod preserve : preserved.map().values()) {
             if (preserve.untilMillis() <= nowMillis) {
                 due.add(preserve.service());
             }
@@ -205,11 +206,11 @@ final class SelfPreservation {
         return due;
     }
 
-    TreePMap<Long, RecentExpiry> expiries() {
+    TreePMap<Long, RecentLeaseExpiry> expiries() {
         return expiries.map();
     }
 
-    TreePMap<ServiceKey, PreservedService> preserved() {
+    TreePMap<ServiceKey, SelfPreservationPeriod> preserved() {
         return preserved.map();
     }
 
@@ -217,7 +218,7 @@ final class SelfPreservation {
         return expiries.sum() + preserved.sum();
     }
 
-    private void count(RecentExpiry expiry, long nowMillis) {
+    private void count(RecentLeaseExpiry expiry, long nowMillis) {
         ServiceExpiries count = counts.computeIfAbsent(expiry.service(), service -> new ServiceExpiries());
         count.expiries.put(expiry.leaseId(), expiry);
         count.removed += expiry.removed() ? 1 : 0;
@@ -231,7 +232,7 @@ final class SelfPreservation {
         }
     }
 
-    private void evict(RecentExpiry expiry) {
+    private void evict(RecentLeaseExpiry expiry) {
         expiries.remove(expiry.leaseId());
         counting.remove(expiry);
         liveness.recorded(expiry, -1);
@@ -250,7 +251,7 @@ final class SelfPreservation {
 
     /** The recorded expiries of one service by lease id, and how many of their instances have been removed. */
     private static final class ServiceExpiries {
-        private final SortedMap<Long, RecentExpiry> expiries = new TreeMap<>();
+        private final SortedMap<Long, RecentLeaseExpiry> expiries = new TreeMap<>();
         private int removed;
 
         private int stillRegistered() {

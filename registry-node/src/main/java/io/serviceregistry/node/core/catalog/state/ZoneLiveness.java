@@ -53,14 +53,14 @@ final class ZoneLiveness {
     }
 
     /** Adds a lease expiry to (1), or removes it from (-1), those that count toward a mass expiry. */
-    void counted(RecentExpiry expiry, int delta) {
+    void counted(RecentLeaseExpiry expiry, int delta) {
         add(expiry.zone(), expiry.service(), 0, delta, 0);
     }
 
     /**
      * Adds a lease expiry to (1), or removes it from (-1), the recorded ones. An expiry stays recorded for a while after it stops counting.
      */
-    void recorded(RecentExpiry expiry, int delta) {
+    void recorded(RecentLeaseExpiry expiry, int delta) {
         add(expiry.zone(), expiry.service(), 0, 0, delta);
     }
 

@@ -9,8 +9,8 @@ import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.ExpiryPolicy;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.LeaseOwner;
-import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -88,7 +88,7 @@ public final class LeaseDomain implements Domain {
         }
         owners.values().forEach(LeaseOwnerHandler::beforeExpiries);
         Map<Long, Lease> removable = new TreeMap<>();
-        for (LeaseRef seen : command.leases()) {
+        for (LeaseExpiryCandidate seen : command.leases()) {
             Lease lease = table.find(seen.id());
             if (lease == null || lease.renewals() != seen.renewals()) {
                 continue;

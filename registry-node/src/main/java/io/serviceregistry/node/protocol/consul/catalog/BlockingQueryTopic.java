@@ -28,7 +28,7 @@ public record BlockingQueryTopic(Kind kind, String name) {
      * Converts an index to its {@code X-Consul-Index} value by adding the cluster's bootstrap id, so that a query with another cluster's
      * index does not block. Index 1 is unchanged: it denotes the empty state, which is the same in every cluster.
      */
-    public static long toHeader(long index, AuthorizedCatalog authorized) {
+    public static long toHeader(long index, AuthorizedConsulCatalog authorized) {
         return index <= 1 ? index : index + authorized.readView().view().bootstrapId();
     }
 
@@ -37,7 +37,7 @@ public record BlockingQueryTopic(Kind kind, String name) {
      * unchanged: a {@code ModifyIndex} keeps its meaning, and the index of an earlier cluster is far ahead of every revision, so its query
      * returns immediately.
      */
-    public static long fromHeader(long header, AuthorizedCatalog authorized) {
+    public static long fromHeader(long header, AuthorizedConsulCatalog authorized) {
         long index = header - authorized.readView().view().bootstrapId();
         return index > 1 ? index : header;
     }

@@ -3,15 +3,15 @@ package io.serviceregistry.node.protocol.consul.catalog;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.serviceregistry.node.api.request.ApiCaller;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.view.CatalogSource;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
-import io.serviceregistry.node.feed.CatalogIndex;
+import io.serviceregistry.node.feed.DerivedCatalogIndex;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,15 +24,15 @@ import java.util.function.Supplier;
  * Keeps this node's {@link ConsulCatalog} up to date on one thread, and returns it to requests that pass admission control. Thread-safe and
  * non-blocking.
  */
-public final class ConsulCatalogCache extends CatalogIndex<ConsulCatalog> {
+public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog> {
 
-    private final CatalogSource source;
+    private final CatalogReadSource source;
     private final String namespace;
     private final AtomicInteger generation = new AtomicInteger();
     private final AtomicBoolean wasAvailable = new AtomicBoolean(true);
     private volatile Runnable listener = () -> {};
 
-    public ConsulCatalogCache(CatalogSource source, String namespace, Executor thread) {
+    public ConsulCatalogCache(CatalogReadSource source, String namespace, Executor thread) {
         super(subscriber -> source.subscribe(subscriber, thread));
         this.source = source;
         this.namespace = namespace;
@@ -56,8 +56,8 @@ public final class ConsulCatalogCache extends CatalogIndex<ConsulCatalog> {
     }
 
     /** Authorizes the caller and returns the catalog at the requested consistency. Admission errors fail the future and are not thrown. */
-    public CompletableFuture<AuthorizedCatalog> read(
-            ApiCaller caller, ReadParameters options, RequiredPermission... needs) {
+    public CompletableFuture<AuthorizedConsulCatalog> read(
+            ApiCaller caller, ReadConsistencyParameters options, RequiredPermission... needs) {
         return authorize(() -> source.view(caller, options, needs));
     }
 
@@ -65,9 +65,9 @@ public final class ConsulCatalogCache extends CatalogIndex<ConsulCatalog> {
      * Returns the catalog on which a write is based. The read is linearizable, so that a lagging node neither reports a service as unknown
      * nor skips a status change as redundant.
      */
-    public CompletableFuture<AuthorizedCatalog> readForWrite(ApiCaller caller) {
+    public CompletableFuture<AuthorizedConsulCatalog> readForWrite(ApiCaller caller) {
         RequiredPermission need = RequiredPermission.of(AccessVerb.REGISTER, AccessScope.anyServiceIn(namespace));
-        return authorize(() -> source.viewToWrite(caller, ReadParameters.LINEARIZABLE, need));
+        return authorize(() -> source.viewToWrite(caller, ReadConsistencyParameters.LINEARIZABLE, need));
     }
 
     /** Returns this node's catalog, or empty if the node's state is unusable. */
@@ -76,8 +76,8 @@ public final class ConsulCatalogCache extends CatalogIndex<ConsulCatalog> {
     }
 
     /** Returns the newest catalog with the same caller's permissions. */
-    public AuthorizedCatalog newest(AuthorizedCatalog authorized) {
-        return new AuthorizedCatalog(findCurrent().orElse(authorized.catalog()), authorized.readView());
+    public AuthorizedConsulCatalog newest(AuthorizedConsulCatalog authorized) {
+        return new AuthorizedConsulCatalog(findCurrent().orElse(authorized.catalog()), authorized.readView());
     }
 
     /** Returns a counter that increases whenever the state may have been replaced, which invalidates cached responses. */
@@ -85,11 +85,11 @@ public final class ConsulCatalogCache extends CatalogIndex<ConsulCatalog> {
         return generation.get();
     }
 
-    private CompletableFuture<AuthorizedCatalog> authorize(Supplier<CompletableFuture<ReadView>> view) {
+    private CompletableFuture<AuthorizedConsulCatalog> authorize(Supplier<CompletableFuture<AuthorizedReadView>> view) {
         return completedFuture(view)
                 .thenCompose(Supplier::get)
-                .thenCompose(from ->
-                        atLeast(from.state().revision()).thenApply(catalog -> new AuthorizedCatalog(catalog, from)));
+                .thenCompose(from -> atLeast(from.state().revision())
+                        .thenApply(catalog -> new AuthorizedConsulCatalog(catalog, from)));
     }
 
     @Override

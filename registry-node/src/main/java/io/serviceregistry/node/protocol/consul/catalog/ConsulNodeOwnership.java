@@ -34,7 +34,7 @@ public final class ConsulNodeOwnership {
     private ConsulNodeOwnership() {}
 
     /** Returns true if the caller may use a Consul node name. A name that equals the caller's own address requires no permission. */
-    public static boolean mayClaim(ConsulRequest call, AuthorizedCatalog authorized, String node) {
+    public static boolean mayClaim(ConsulRequest call, AuthorizedConsulCatalog authorized, String node) {
         return node.equals(call.node().address())
                 || authorized
                         .readView()
@@ -49,7 +49,7 @@ public final class ConsulNodeOwnership {
      * @throws ConsulApiException if the change would alter the node address of an instance that the caller may not modify
      */
     public static NodeUpdate update(
-            ConsulRequest call, AuthorizedCatalog authorized, ConsulRegistration registration, boolean skip) {
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration registration, boolean skip) {
         ConsulInstanceData.Node given = registration.node();
         boolean owner = mayClaim(call, authorized, given.name());
         Optional<ConsulInstanceData.Node> existing = instancesOfNode(authorized, given.name())
@@ -88,7 +88,7 @@ public final class ConsulNodeOwnership {
      * Returns the instances registered on a node through the Consul API. Omits those of other callers that lacked the permission for the
      * node, so that they cannot block a change.
      */
-    private static Stream<ConsulInstance> instancesOfNode(AuthorizedCatalog authorized, String node) {
+    private static Stream<ConsulInstance> instancesOfNode(AuthorizedConsulCatalog authorized, String node) {
         return authorized
                 .catalog()
                 .ofNode(node)

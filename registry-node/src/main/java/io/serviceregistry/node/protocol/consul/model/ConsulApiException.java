@@ -8,8 +8,8 @@ import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.http.ProblemDetails;
@@ -49,7 +49,8 @@ public final class ConsulApiException extends RuntimeException {
         }
         if (cause instanceof FieldValidationException field && field.field().endsWith("origin.document")) {
             return invalid("Invalid service: Tags, Meta, TaggedAddresses and the names and Notes of checks exceed "
-                    + InstanceOrigin.MAX_DOCUMENT_BYTES + " bytes in all, with NodeMeta and any maintenance reason:"
+                    + ProtocolSpecificData.MAX_DOCUMENT_BYTES
+                    + " bytes in all, with NodeMeta and any maintenance reason:"
                     + " shorten them");
         }
         if (cause instanceof CommandRejectedException rejected && rejected.reason() == RejectionReason.PROBE_REFUSED) {

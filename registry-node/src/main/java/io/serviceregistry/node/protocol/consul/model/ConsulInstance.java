@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.consul.model;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -188,7 +188,7 @@ public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
         if (isExpired()) {
             return expired(label);
         }
-        if (spec().status() != DeclaredStatus.UP && !isMaintenance(spec().status())) {
+        if (spec().status() != DeclaredInstanceStatus.UP && !isMaintenance(spec().status())) {
             return new CheckState(label, CheckStatus.CRITICAL, statusName(spec().status()));
         }
         return spec().checks().stream()
@@ -201,8 +201,8 @@ public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
         return view.instance().expired() && !view.preserved();
     }
 
-    private static boolean isMaintenance(DeclaredStatus status) {
-        return status == DeclaredStatus.OUT_OF_SERVICE || status == DeclaredStatus.DRAINING;
+    private static boolean isMaintenance(DeclaredInstanceStatus status) {
+        return status == DeclaredInstanceStatus.OUT_OF_SERVICE || status == DeclaredInstanceStatus.DRAINING;
     }
 
     private static CheckState expired(ConsulInstanceData.CheckLabel label) {

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.config.value.HostPort;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.protocol.common.ConsulOrigin;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The Consul-specific fields of an instance. They are stored as JSON in the instance's {@link InstanceOrigin}, so the component names are a storage
+ * The Consul-specific fields of an instance. They are stored as JSON in the instance's {@link ProtocolSpecificData}, so the component names are a storage
  * format: components may be added, but never renamed.
  *
  * @param copied true if the bridge copied the instance from a real Consul
@@ -31,7 +31,7 @@ public record ConsulInstanceData(
         Maintenance maintenance,
         boolean copied,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> extraMeta) {
-    public static final String PROTOCOL = ConsulOrigin.PROTOCOL;
+    public static final String PROTOCOL = ConsulOriginFields.PROTOCOL;
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -117,8 +117,8 @@ public record ConsulInstanceData(
     public record Maintenance(String ofService, String ofNode) {
         static final Maintenance NONE = new Maintenance("", "");
 
-        public DeclaredStatus status() {
-            return equals(NONE) ? DeclaredStatus.UP : DeclaredStatus.OUT_OF_SERVICE;
+        public DeclaredInstanceStatus status() {
+            return equals(NONE) ? DeclaredInstanceStatus.UP : DeclaredInstanceStatus.OUT_OF_SERVICE;
         }
     }
 
@@ -154,8 +154,8 @@ public record ConsulInstanceData(
                 Map.of());
     }
 
-    public InstanceOrigin toOrigin() {
-        return new InstanceOrigin(PROTOCOL, JSON.valueToTree(this).toString());
+    public ProtocolSpecificData toOrigin() {
+        return new ProtocolSpecificData(PROTOCOL, JSON.valueToTree(this).toString());
     }
 
     /** Returns a copy with the heartbeat count of the given TTL check incremented. */

@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.dns.wire;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
-import io.serviceregistry.node.protocol.common.ConsulOrigin;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import java.util.Optional;
 
 /** The host, port and weight of an instance in an SRV record. */
@@ -20,7 +20,8 @@ public record SrvTarget(DnsHost host, int port, int weight) {
                 .findFirst()
                 .orElse(spec.endpoints().get(0));
         ParsedEndpoint uri = ParsedEndpoint.of(endpoint.uri());
-        return DnsHost.of(uri.host()).map(host -> new SrvTarget(host, uri.port(), ConsulOrigin.effectiveWeight(spec)));
+        return DnsHost.of(uri.host())
+                .map(host -> new SrvTarget(host, uri.port(), ConsulOriginFields.effectiveWeight(spec)));
     }
 
     /** Returns this target with a scaled weight. A positive weight never becomes 0, which would take it out of a proxy's rotation. */

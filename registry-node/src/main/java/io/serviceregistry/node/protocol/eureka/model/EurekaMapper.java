@@ -9,12 +9,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +80,7 @@ public final class EurekaMapper {
                 .status(instance.status().registryStatus())
                 .ttlMillis(durationMillis > InstanceValidator.MAX_TTL_MILLIS ? InstanceSpec.NO_TTL : ttlMillis)
                 .removeAfterMillis(0)
-                .origin(new InstanceOrigin(
+                .origin(new ProtocolSpecificData(
                         instance.copy() ? PEER_ORIGIN : CLIENT_ORIGIN,
                         instance.withMetadata(rest).json().toString()));
     }
@@ -111,7 +111,7 @@ public final class EurekaMapper {
      */
     public static boolean isUpToDate(Instance instance, long dirtyMillis) {
         InstanceSpec spec = instance.spec();
-        return spec.status() == DeclaredStatus.UP
+        return spec.status() == DeclaredInstanceStatus.UP
                 && (dirtyMillis == 0
                         || spec.origin().document().endsWith(",\"lastDirtyTimestamp\":\"" + dirtyMillis + "\"}"));
     }

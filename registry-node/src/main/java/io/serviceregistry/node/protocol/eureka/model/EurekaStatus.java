@@ -1,7 +1,7 @@
 package io.serviceregistry.node.protocol.eureka.model;
 
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import java.util.List;
 import java.util.Optional;
@@ -12,16 +12,16 @@ import java.util.stream.Stream;
  * which {@code apps__hashcode} requires.
  */
 public enum EurekaStatus {
-    DOWN(DeclaredStatus.DOWN),
-    OUT_OF_SERVICE(DeclaredStatus.OUT_OF_SERVICE),
-    STARTING(DeclaredStatus.STARTING),
+    DOWN(DeclaredInstanceStatus.DOWN),
+    OUT_OF_SERVICE(DeclaredInstanceStatus.OUT_OF_SERVICE),
+    STARTING(DeclaredInstanceStatus.STARTING),
     /** As an overridden status, means that there is no override. */
-    UNKNOWN(DeclaredStatus.DOWN),
-    UP(DeclaredStatus.UP);
+    UNKNOWN(DeclaredInstanceStatus.DOWN),
+    UP(DeclaredInstanceStatus.UP);
 
-    private final DeclaredStatus registryStatus;
+    private final DeclaredInstanceStatus registryStatus;
 
-    EurekaStatus(DeclaredStatus registryStatus) {
+    EurekaStatus(DeclaredInstanceStatus registryStatus) {
         this.registryStatus = registryStatus;
     }
 
@@ -45,7 +45,7 @@ public enum EurekaStatus {
         };
     }
 
-    public DeclaredStatus registryStatus() {
+    public DeclaredInstanceStatus registryStatus() {
         return registryStatus;
     }
 

@@ -4,7 +4,7 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.auth.MissingPermissionTracker;
 import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.proto.v1.HistoryEntry;
@@ -86,7 +86,7 @@ final class AccessControlMapper {
                 .build();
     }
 
-    static HistoryEntry entry(HistoryRecord deed) {
+    static HistoryEntry entry(ChangeHistoryRecord deed) {
         return HistoryEntry.newBuilder()
                 .setRevision(deed.revision())
                 .setWallMillis(deed.wallMillis())

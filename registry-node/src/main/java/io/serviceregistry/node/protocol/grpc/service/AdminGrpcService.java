@@ -8,7 +8,7 @@ import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.AdminOperations.MemberReport;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.codec.file.BackupMetadata;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.value.HostPort;
@@ -258,7 +258,7 @@ public final class AdminGrpcService extends AdminServiceGrpc.AdminServiceImplBas
         }
     }
 
-    private void write(BackupStream stream, ReadView from) {
+    private void write(BackupStream stream, AuthorizedReadView from) {
         List<String> peerAddresses = cluster.members().stream()
                 .map(member -> member.peer().toString())
                 .toList();

@@ -3,7 +3,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 import com.google.protobuf.ByteString;
 import io.serviceregistry.node.api.operation.InstancePager.Page;
 import io.serviceregistry.node.api.operation.SelectedInstances;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.proto.door.v1.EncodedInstanceList;
@@ -56,7 +56,7 @@ final class EncodedLookupResult {
     }
 
     /** Returns the encoded instances of a page, with the lease fields of the given view. The selection must be valid for that view. */
-    ByteString withLeases(Page page, ReadView from) {
+    ByteString withLeases(Page page, AuthorizedReadView from) {
         if (!isWhole(page)) {
             return encode(page, from);
         }
@@ -73,7 +73,7 @@ final class EncodedLookupResult {
         return page.from() == 0 && page.to() == encodings.size();
     }
 
-    private ByteString encode(Page page, ReadView from) {
+    private ByteString encode(Page page, AuthorizedReadView from) {
         EncodedInstanceList.Builder list = EncodedInstanceList.newBuilder();
         for (int i = page.from(); i < page.to(); i++) {
             InstanceView instance = selection.instances().get(i);

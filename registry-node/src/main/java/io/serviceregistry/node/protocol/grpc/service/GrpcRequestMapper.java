@@ -7,8 +7,8 @@ import io.serviceregistry.node.api.operation.DiscoveryQuery;
 import io.serviceregistry.node.api.operation.DiscoveryQuery.PageRequest;
 import io.serviceregistry.node.api.operation.DiscoveryQuery.PreferredZone;
 import io.serviceregistry.node.api.operation.WatchParameters;
-import io.serviceregistry.node.api.request.ReadParameters;
-import io.serviceregistry.node.api.request.ReadParameters.Level;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
@@ -18,7 +18,7 @@ import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.OverrideScope;
@@ -197,11 +197,11 @@ final class GrpcRequestMapper {
                 read(request.getRead()));
     }
 
-    static ReadParameters read(io.serviceregistry.proto.v1.ReadOptions read) {
+    static ReadConsistencyParameters read(io.serviceregistry.proto.v1.ReadOptions read) {
         Level level = read.getConsistencyValue() == 0
                 ? Level.LINEARIZABLE
                 : requireKnown("read.consistency", LEVELS, read.getConsistency(), read.getConsistencyValue());
-        return new ReadParameters(level, read.getMinRevision(), read.getMaxAgeMillis());
+        return new ReadConsistencyParameters(level, read.getMinRevision(), read.getMaxAgeMillis());
     }
 
     static WatchParameters watch(WatchRequest request) {
@@ -234,11 +234,11 @@ final class GrpcRequestMapper {
     }
 
     /** Converts and validates the status of a status override, which the public API declares as an {@code EffectiveStatus}. */
-    static DeclaredStatus overrideStatus(EffectiveStatus status, int number) {
+    static DeclaredInstanceStatus overrideStatus(EffectiveStatus status, int number) {
         return switch (status) {
-            case EFFECTIVE_STATUS_DRAINING -> DeclaredStatus.DRAINING;
-            case EFFECTIVE_STATUS_OUT_OF_SERVICE -> DeclaredStatus.OUT_OF_SERVICE;
-            case EFFECTIVE_STATUS_DOWN -> DeclaredStatus.DOWN;
+            case EFFECTIVE_STATUS_DRAINING -> DeclaredInstanceStatus.DRAINING;
+            case EFFECTIVE_STATUS_OUT_OF_SERVICE -> DeclaredInstanceStatus.OUT_OF_SERVICE;
+            case EFFECTIVE_STATUS_DOWN -> DeclaredInstanceStatus.DOWN;
             case EFFECTIVE_STATUS_UNSPECIFIED,
                     EFFECTIVE_STATUS_UP,
                     EFFECTIVE_STATUS_WARN,

@@ -1,13 +1,13 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.StatusOverride;
-import io.serviceregistry.node.feed.ChangeHistory.HistoryItem;
+import io.serviceregistry.node.feed.ChangeLogView.HistoryItem;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.proto.v1.Override;
 import io.serviceregistry.proto.v1.PastChange;
@@ -25,7 +25,7 @@ final class InstanceProtoMapper {
 
     private InstanceProtoMapper() {}
 
-    static io.serviceregistry.proto.v1.Instance instance(InstanceView view, ReadView from) {
+    static io.serviceregistry.proto.v1.Instance instance(InstanceView view, AuthorizedReadView from) {
         return withoutLease(view).toBuilder().mergeFrom(leaseFields(view, from)).build();
     }
 
@@ -58,7 +58,7 @@ final class InstanceProtoMapper {
      * Returns an instance message with only the lease fields, as of the given view. Merged with {@link #withoutLease}, it gives the
      * complete instance.
      */
-    static io.serviceregistry.proto.v1.Instance leaseFields(InstanceView view, ReadView from) {
+    static io.serviceregistry.proto.v1.Instance leaseFields(InstanceView view, AuthorizedReadView from) {
         Instance instance = view.instance();
         io.serviceregistry.proto.v1.Instance.Builder mapped = io.serviceregistry.proto.v1.Instance.newBuilder();
         from.leaseOf(instance).ifPresent(lease -> {

@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts instance specs and their health checks to and from the messages of the public API. */
 final class InstanceSpecProtoMapper {
-    private static final Map<ReportedStatus, DeclaredStatus> STATUSES =
-            ProtoEnumMapper.fromSchema(DeclaredStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
+    private static final Map<ReportedStatus, DeclaredInstanceStatus> STATUSES =
+            ProtoEnumMapper.fromSchema(DeclaredInstanceStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
     static final Map<io.serviceregistry.proto.v1.CheckStatus, CheckStatus> CHECK_STATUSES = ProtoEnumMapper.fromSchema(
             CheckStatus.class, io.serviceregistry.proto.v1.CheckStatus.class, "CHECK_STATUS_");
     private static final Map<ProbeKind, ProbeSpec.Kind> PROBE_KINDS =
             ProtoEnumMapper.fromSchema(ProbeSpec.Kind.class, ProbeKind.class, "PROBE_KIND_");
-    private static final Map<DeclaredStatus, ReportedStatus> REPORTED =
-            ProtoEnumMapper.toSchema(DeclaredStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
+    private static final Map<DeclaredInstanceStatus, ReportedStatus> REPORTED =
+            ProtoEnumMapper.toSchema(DeclaredInstanceStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
     private static final Map<CheckStatus, io.serviceregistry.proto.v1.CheckStatus> CHECKS =
             ProtoEnumMapper.toSchema(CheckStatus.class, io.serviceregistry.proto.v1.CheckStatus.class, "CHECK_STATUS_");
     private static final Map<ProbeSpec.Kind, ProbeKind> SCHEMA_PROBE_KINDS =
@@ -46,7 +46,7 @@ final class InstanceSpecProtoMapper {
                 .zone(spec.getZone())
                 .weight(spec.getWeight() == 0 ? InstanceSpec.DEFAULT_WEIGHT : spec.getWeight())
                 .status(Objects.requireNonNullElse(
-                        status(path + ".status", spec.getStatus(), spec.getStatusValue()), DeclaredStatus.UP))
+                        status(path + ".status", spec.getStatus(), spec.getStatusValue()), DeclaredInstanceStatus.UP))
                 .checks(checks(path + ".checks", spec.getChecksList()))
                 .ttlMillis(ttlMillis(path + ".lease", spec.getLease()))
                 .removeAfterMillis(removeAfterMillis(path + ".lease", spec.getLease()));
@@ -110,7 +110,7 @@ final class InstanceSpecProtoMapper {
                 probe.getFailures());
     }
 
-    static @Nullable DeclaredStatus status(String field, ReportedStatus status, int number) {
+    static @Nullable DeclaredInstanceStatus status(String field, ReportedStatus status, int number) {
         return number == 0 ? null : GrpcRequestMapper.requireKnown(field, STATUSES, status, number);
     }
 

@@ -1,6 +1,6 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
-import io.serviceregistry.node.api.operation.InstanceCriteria;
+import io.serviceregistry.node.api.operation.InstanceSelectionCriteria;
 import io.serviceregistry.node.api.operation.SelectedInstances;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -30,7 +30,7 @@ final class LookupResultCache {
     /** Number of cached copies of each instance's encoding: on its own, in the list without lease fields, and in the list with them. */
     private static final int TIMES_ENCODED = 3;
 
-    private record Key(ServiceKey service, InstanceCriteria choice) {}
+    private record Key(ServiceKey service, InstanceSelectionCriteria choice) {}
 
     private record CacheEntry(ServiceView service, EncodedLookupResult selection, long bytes) {}
 
@@ -48,7 +48,7 @@ final class LookupResultCache {
     }
 
     /** Returns the encoded instances of a service that match the selection criteria in the given view. */
-    EncodedLookupResult of(CatalogView view, ServiceKey service, InstanceCriteria choice) {
+    EncodedLookupResult of(CatalogView view, ServiceKey service, InstanceSelectionCriteria choice) {
         return view.service(service)
                 .map(found -> cache.get(
                                 new Key(service, choice),
@@ -63,7 +63,7 @@ final class LookupResultCache {
         return cache.size();
     }
 
-    private CacheEntry createEntry(ServiceView service, InstanceCriteria choice) {
+    private CacheEntry createEntry(ServiceView service, InstanceSelectionCriteria choice) {
         SelectedInstances selection = SelectedInstances.of(service, choice);
         var encodings =
                 selection.instances().stream().map(instances::withoutLease).toList();

@@ -2,7 +2,7 @@ package io.serviceregistry.node.protocol.grpc.service;
 
 import io.serviceregistry.node.api.operation.WatchOperations;
 import io.serviceregistry.node.api.operation.WatchParameters;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -84,11 +84,11 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
     }
 
     private WatchSynced synced(WatchMessage.Synced synced, WatchParameters query) {
-        ReadView now = watches.now();
+        AuthorizedReadView now = watches.now();
         WatchSynced.Builder mapped = WatchSynced.newBuilder()
                 .setHeader(
                         now.isAgeUnknown()
-                                ? headers.of(new ReadView(synced.view(), now.ageMillis(), now.permissions()))
+                                ? headers.of(new AuthorizedReadView(synced.view(), now.ageMillis(), now.permissions()))
                                 : headers.of(synced.view()))
                 .setReconnectSpreadMillis(watches.reconnectSpreadMillis());
         WatchOperations.explain(synced.view(), query).forEach((name, selection) -> {

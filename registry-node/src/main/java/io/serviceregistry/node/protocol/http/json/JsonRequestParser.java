@@ -73,7 +73,7 @@ public final class JsonRequestParser {
     /** Returns the parsed body, or a missing node if it is empty. Throws {@link FieldValidationException} if it is not valid JSON. */
     public static JsonNode read(AggregatedHttpRequest request) {
         String text =
-                BodyDecoder.decode(request.contentType(), request.content().array());
+                JsonBodyDecoder.decode(request.contentType(), request.content().array());
         try (JsonParser parser = READER.createParser(text)) {
             return read(text, parser);
         } catch (IOException e) {

@@ -30,7 +30,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * <ul>
  *   <li><b>For another node</b>: the vote request raises the term and compares the logs under the lock. Appends that held the lock earlier
  *       are in the log, and later ones are rejected.
- *   <li><b>For itself</b>: whether Ratis' timer, a leadership transfer or {@link PromptElection} made the node a candidate, Ratis raises
+ *   <li><b>For itself</b>: whether Ratis' timer, a leadership transfer or {@link FastElectionTrigger} made the node a candidate, Ratis raises
  *       the term, persists the vote, and only then reads the configuration and the last log entry for its vote requests
  *       ({@code ServerState.initElection}, {@code LeaderElection.askForVotes}). {@link TermAndVoteFile} waits for the lock ({@link #awaitAppends})
  *       before it persists that vote. By then, entries that were checked before the term rose are in the log, and the configuration of a

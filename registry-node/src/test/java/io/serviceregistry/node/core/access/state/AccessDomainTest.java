@@ -14,7 +14,7 @@ import io.serviceregistry.node.core.access.Grant;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.access.SetGrant;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
@@ -62,7 +62,8 @@ class AccessDomainTest {
         assertThat(List.of(
                         Fixtures.register("payments2/i-1"),
                         new DeregisterInstance(Fixtures.key("orders/i-1"), 0),
-                        new UpdateInstance(Fixtures.key("orders/i-1"), 0, 0, DeclaredStatus.DOWN, null, null, 0),
+                        new UpdateInstance(
+                                Fixtures.key("orders/i-1"), 0, 0, DeclaredInstanceStatus.DOWN, null, null, 0),
                         new ReleaseHold(Fixtures.service("payments")),
                         grant("pay", AccessRule.EVERYTHING),
                         new SetClosed(false)))
@@ -107,7 +108,7 @@ class AccessDomainTest {
 
     @Test
     void aZoneOverrideRequiresPermissionOnTheWholeNamespace() {
-        Command drain = Fixtures.override(Fixtures.zone("a"), DeclaredStatus.DRAINING);
+        Command drain = Fixtures.override(Fixtures.zone("a"), DeclaredInstanceStatus.DRAINING);
         apply(byOperator(grant("ops", rule(AccessVerb.OPERATE, "a*"))));
         assertThat(apply(by(tokenIdentity("ops"), drain))).isEqualTo(DENIED);
 

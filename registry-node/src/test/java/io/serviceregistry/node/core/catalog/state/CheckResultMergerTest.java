@@ -10,20 +10,20 @@ import static io.serviceregistry.node.testkit.Fixtures.updateChecks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
-import io.serviceregistry.node.core.catalog.HistoryRecord;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.Fixtures;
@@ -37,7 +37,7 @@ class CheckResultMergerTest {
     private static final ProbeSpec PROBE = Fixtures.probe("/ready");
     private static final HealthCheck READY = probed("ready", CRITICAL, PROBE, 0);
     private static final HealthCheck REDACTED_READY = probed("ready", CRITICAL, PROBE.withoutSecrets(), 0);
-    private static final InstanceOrigin ORIGIN = new InstanceOrigin("eureka", "{}");
+    private static final ProtocolSpecificData ORIGIN = new ProtocolSpecificData("eureka", "{}");
 
     private final StateMachineDriver registry = StateMachineDriver.started();
 
@@ -52,7 +52,7 @@ class CheckResultMergerTest {
                         register(spec(READY)),
                         register(spec().toBuilder().origin(ORIGIN).build()),
                         updateChecks(I1, READY),
-                        updateOrigin(InstanceOrigin.NONE),
+                        updateOrigin(ProtocolSpecificData.NONE),
                         report(I1, "ready", PASSING, "")))
                 .containsOnly(new CommandOutcome.Rejected(RejectionReason.FEATURE_LEVEL_TOO_LOW, FeatureLevel.PROBES));
     }
@@ -111,7 +111,7 @@ class CheckResultMergerTest {
                 .build();
         assertThat(registry.apply(register(moved.withChecks(List.of(REDACTED_READY)))))
                 .isEqualTo(CommandOutcome.rejected(RejectionReason.PROBE_REFUSED));
-        LeaseRef lease = registry.register(register(moved));
+        LeaseExpiryCandidate lease = registry.register(register(moved));
         assertThat(registry.apply(new ReportCheck(moved.key(), previousLease, "ready", PASSING, "", PROBE)))
                 .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, lease.id()));
         assertThat(ready().status()).isEqualTo(CRITICAL);
@@ -147,7 +147,7 @@ class CheckResultMergerTest {
                 updateOrigin(ORIGIN), Fixtures.updateWeight(I1, 0, 7), report(I1, "ready", CRITICAL, ""));
         assertThat(storedSpec().origin()).isEqualTo(ORIGIN);
         registry.register(I1);
-        assertThat(storedSpec().origin()).isEqualTo(InstanceOrigin.NONE);
+        assertThat(storedSpec().origin()).isEqualTo(ProtocolSpecificData.NONE);
     }
 
     private HealthCheck registerPassingCheck() {
@@ -170,7 +170,7 @@ class CheckResultMergerTest {
         return storedSpec().findCheck("ready").orElseThrow();
     }
 
-    private HistoryRecord lastHistoryRecord() {
+    private ChangeHistoryRecord lastHistoryRecord() {
         return registry.image().history().lastEntry().getValue();
     }
 
@@ -178,7 +178,7 @@ class CheckResultMergerTest {
         return Fixtures.spec(I1).withChecks(List.of(checks));
     }
 
-    private static UpdateInstance updateOrigin(InstanceOrigin origin) {
+    private static UpdateInstance updateOrigin(ProtocolSpecificData origin) {
         return new UpdateInstance(Fixtures.key(I1), 0, 0, null, null, null, 0, origin);
     }
 }

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
@@ -22,7 +22,7 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.List;
 import java.util.Objects;
@@ -65,7 +65,7 @@ class SelfPreservationTest {
 
         @Test
         void countsExpiriesOfSeveralCommandsWithinOneTtl() {
-            List<LeaseRef> leases = instances(9);
+            List<LeaseExpiryCandidate> leases = instances(9);
             expireFirst(leases.subList(0, 3), 3);
             registry.advance(TTL_MILLIS - 1);
             registry.restart();
@@ -75,7 +75,7 @@ class SelfPreservationTest {
 
         @Test
         void doesNotCountExpiriesOlderThanOneTtl() {
-            List<LeaseRef> leases = instances(9);
+            List<LeaseExpiryCandidate> leases = instances(9);
             expireFirst(leases.subList(0, 3), 3);
             registry.advance(TTL_MILLIS);
             registry.expire(leases.subList(3, 5));
@@ -84,7 +84,7 @@ class SelfPreservationTest {
 
         @Test
         void doesNotCountRenewedDeregisteredOrReplacedLeases() {
-            List<LeaseRef> leases = instances(9);
+            List<LeaseExpiryCandidate> leases = instances(9);
             expireFirst(leases.subList(0, 4), 4);
             registry.renew(leases.get(0));
             registry.apply(deregister("payments/i-1", leases.get(1).id()));
@@ -99,7 +99,7 @@ class SelfPreservationTest {
 
         @Test
         void countsInstancesThatWereRemovedImmediately() {
-            List<LeaseRef> leases = registry.registerMany("payments", 9, TTL_MILLIS, 0);
+            List<LeaseExpiryCandidate> leases = registry.registerMany("payments", 9, TTL_MILLIS, 0);
             expireFirst(leases.subList(0, 4), 4);
             assertThat(registry.image().instances()).isEqualTo(5);
             registry.restart();
@@ -111,7 +111,7 @@ class SelfPreservationTest {
 
         @Test
         void includesRemovedInstancesInTheServiceSize() {
-            List<LeaseRef> leases = registry.registerMany("payments", 10, TTL_MILLIS, 0);
+            List<LeaseExpiryCandidate> leases = registry.registerMany("payments", 10, TTL_MILLIS, 0);
             expireFirst(leases.subList(0, 4), 4);
             registry.expire(leases.subList(4, 5)); // five of originally ten instances
             assertThat(registry.holds("payments")).isFalse();
@@ -138,7 +138,7 @@ class SelfPreservationTest {
 
     @Nested
     class APreservedService {
-        private final List<LeaseRef> leases = instances(9);
+        private final List<LeaseExpiryCandidate> leases = instances(9);
 
         APreservedService() {
             expireFirst(leases, 5);
@@ -164,16 +164,16 @@ class SelfPreservationTest {
 
         @Test
         void doesNotReturnPreviouslyUnhealthyInstancesAsHealthy() {
-            List<LeaseRef> orders = registry.registerMany("orders", 6, TTL_MILLIS, REMOVE_AFTER_MILLIS);
-            registry.apply(override("orders/i-0", DeclaredStatus.OUT_OF_SERVICE));
-            registry.apply(updateStatus("orders/i-1", orders.get(1).id(), DeclaredStatus.DRAINING));
+            List<LeaseExpiryCandidate> orders = registry.registerMany("orders", 6, TTL_MILLIS, REMOVE_AFTER_MILLIS);
+            registry.apply(override("orders/i-0", DeclaredInstanceStatus.OUT_OF_SERVICE));
+            registry.apply(updateStatus("orders/i-1", orders.get(1).id(), DeclaredInstanceStatus.DRAINING));
             registry.apply(updateChecks("orders/i-2", check("disk", CheckStatus.CRITICAL)));
             registry.apply(updateChecks("orders/i-3", check("disk", CheckStatus.WARNING)));
             expireFirst(orders, 6);
             assertThat(registry.holds("orders")).isTrue();
             assertThat(registry.healthy("orders")).containsExactly("i-3", "i-4", "i-5");
-            registry.apply(
-                    override("orders/i-4", DeclaredStatus.DOWN)); // an operator can still exclude a preserved instance
+            registry.apply(override(
+                    "orders/i-4", DeclaredInstanceStatus.DOWN)); // an operator can still exclude a preserved instance
             assertThat(registry.healthy("orders")).containsExactly("i-3", "i-5");
         }
 
@@ -273,7 +273,7 @@ class SelfPreservationTest {
 
     @Nested
     class InstancesThatExpiredLongBefore {
-        private final List<LeaseRef> leases =
+        private final List<LeaseExpiryCandidate> leases =
                 registry.registerMany("payments", 9, TTL_MILLIS, InstanceSpec.NEVER_REMOVE);
 
         InstancesThatExpiredLongBefore() {
@@ -292,7 +292,7 @@ class SelfPreservationTest {
 
         @Test
         void doNotProlongSelfPreservation() {
-            registry.renew(leases.subList(2, 7).toArray(LeaseRef[]::new));
+            registry.renew(leases.subList(2, 7).toArray(LeaseExpiryCandidate[]::new));
             assertThat(registry.holds("payments")).isFalse();
             assertThat(registry.healthy("payments")).hasSize(7);
         }
@@ -310,7 +310,7 @@ class SelfPreservationTest {
 
     @Test
     void emitsChangesForInstancesThatExpiredEarlier() {
-        List<LeaseRef> leases = instances(9);
+        List<LeaseExpiryCandidate> leases = instances(9);
         expireFirst(leases.subList(0, 4), 4);
         registry.expire(leases.subList(4, 5));
         assertThat(registry.lastChanges())
@@ -323,12 +323,12 @@ class SelfPreservationTest {
                         ChangeReason.LAPSED);
     }
 
-    private List<LeaseRef> instances(int count) {
+    private List<LeaseExpiryCandidate> instances(int count) {
         return registry.registerMany("payments", count, TTL_MILLIS, REMOVE_AFTER_MILLIS);
     }
 
     /** Advances time by one TTL, and expires the first {@code count} leases. */
-    private void expireFirst(List<LeaseRef> leases, int count) {
+    private void expireFirst(List<LeaseExpiryCandidate> leases, int count) {
         registry.advance(TTL_MILLIS);
         registry.expire(leases.subList(0, count));
     }

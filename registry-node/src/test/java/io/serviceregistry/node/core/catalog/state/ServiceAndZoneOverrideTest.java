@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
@@ -27,7 +27,7 @@ import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.FeatureLevel;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.Objects;
@@ -41,7 +41,7 @@ class ServiceAndZoneOverrideTest {
     private static final OverrideScope ZONE_A = zone("zone-a");
 
     private final StateMachineDriver registry = StateMachineDriver.started();
-    private final LeaseRef first = registry.register(registration("payments/i-1", "zone-a"));
+    private final LeaseExpiryCandidate first = registry.register(registration("payments/i-1", "zone-a"));
 
     ServiceAndZoneOverrideTest() {
         registry.register(registration("payments/i-2", "zone-b"));
@@ -55,7 +55,7 @@ class ServiceAndZoneOverrideTest {
         void isRejectedForAnyScopeAndChangesNothing() {
             long digest = registry.digest();
             for (OverrideScope scope : new OverrideScope[] {PAYMENTS, ZONE_A}) {
-                assertThat(registry.apply(override(scope, DeclaredStatus.DOWN)))
+                assertThat(registry.apply(override(scope, DeclaredInstanceStatus.DOWN)))
                         .isEqualTo(new CommandOutcome.Rejected(RejectionReason.FEATURE_LEVEL_TOO_LOW, 2));
                 assertThat(registry.apply(new ClearOverride(scope)))
                         .isEqualTo(new CommandOutcome.Rejected(RejectionReason.FEATURE_LEVEL_TOO_LOW, 2));
@@ -67,7 +67,7 @@ class ServiceAndZoneOverrideTest {
         void isAppliedDirectlyAfterTheLevelRose() {
             assertThat(registry.applyTogether(
                             new RaiseFeatureLevel(registry.term(), FeatureLevel.WIDE_OVERRIDES),
-                            override(PAYMENTS, DeclaredStatus.DOWN)))
+                            override(PAYMENTS, DeclaredInstanceStatus.DOWN)))
                     .containsExactly(CommandOutcome.DONE, CommandOutcome.DONE);
             assertThat(registry.status("payments/i-1")).isEqualTo(EffectiveStatus.DOWN);
         }
@@ -83,7 +83,7 @@ class ServiceAndZoneOverrideTest {
         @Test
         void appliesToAllInstancesOfTheServiceInOneRevision() {
             long before = registry.revision();
-            registry.apply(override(PAYMENTS, DeclaredStatus.DRAINING));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DRAINING));
             assertThat(registry.revision()).isEqualTo(before + 1);
             assertThat(registry.lastChanges())
                     .extracting(InstanceChange::key, InstanceChange::reason)
@@ -96,7 +96,7 @@ class ServiceAndZoneOverrideTest {
 
         @Test
         void appliesToAllServicesInTheZone() {
-            registry.apply(override(ZONE_A, DeclaredStatus.DRAINING));
+            registry.apply(override(ZONE_A, DeclaredInstanceStatus.DRAINING));
             assertThat(registry.healthy("payments")).containsExactly("i-2");
             assertThat(registry.healthy("orders")).containsExactly("i-2");
             assertThat(registry.lastChanges())
@@ -111,8 +111,8 @@ class ServiceAndZoneOverrideTest {
                     .removeAfterMillis(0)
                     .build();
             registry.register(register(elsewhere));
-            registry.apply(override(PAYMENTS, DeclaredStatus.DOWN));
-            registry.apply(override(ZONE_A, DeclaredStatus.DOWN));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DOWN));
+            registry.apply(override(ZONE_A, DeclaredInstanceStatus.DOWN));
             assertThat(new CatalogView(registry.image()).find(elsewhere.key()))
                     .hasValueSatisfying(
                             view -> assertThat(view.instance().reason()).isEqualTo(ChangeReason.REGISTERED));
@@ -120,8 +120,8 @@ class ServiceAndZoneOverrideTest {
 
         @Test
         void appliesToInstancesThatRegisterLater() {
-            registry.apply(override(PAYMENTS, DeclaredStatus.DRAINING));
-            registry.apply(override(ZONE_A, DeclaredStatus.DOWN));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DRAINING));
+            registry.apply(override(ZONE_A, DeclaredInstanceStatus.DOWN));
             registry.register(registration("payments/i-9", "zone-b"));
             registry.register(registration("carts/i-1", "zone-a"));
             assertThat(registry.status("payments/i-9")).isEqualTo(EffectiveStatus.DRAINING);
@@ -130,27 +130,27 @@ class ServiceAndZoneOverrideTest {
 
         @Test
         void theWorstStatusWinsThenTheNarrowestScope() {
-            registry.apply(override(ZONE_A, DeclaredStatus.DRAINING));
+            registry.apply(override(ZONE_A, DeclaredInstanceStatus.DRAINING));
             assertThat(effectiveScope("payments/i-1")).isEqualTo(ZONE_A);
-            registry.apply(override(PAYMENTS, DeclaredStatus.DRAINING));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DRAINING));
             assertThat(effectiveScope("payments/i-1")).isEqualTo(PAYMENTS);
-            registry.apply(override("payments/i-1", DeclaredStatus.DRAINING));
+            registry.apply(override("payments/i-1", DeclaredInstanceStatus.DRAINING));
             assertThat(effectiveScope("payments/i-1")).isEqualTo(OverrideScope.of(key("payments/i-1")));
-            registry.apply(override(ZONE_A, DeclaredStatus.OUT_OF_SERVICE));
+            registry.apply(override(ZONE_A, DeclaredInstanceStatus.OUT_OF_SERVICE));
             assertThat(effectiveScope("payments/i-1")).isEqualTo(ZONE_A);
-            registry.apply(override(PAYMENTS, DeclaredStatus.DOWN));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DOWN));
             assertThat(effectiveScope("payments/i-1")).isEqualTo(PAYMENTS);
             assertThat(registry.status("payments/i-1")).isEqualTo(EffectiveStatus.DOWN);
         }
 
         @Test
         void doesNotChangeInstancesWithAWorseOverride() {
-            registry.apply(override("payments/i-1", DeclaredStatus.DOWN));
-            registry.apply(override(PAYMENTS, DeclaredStatus.DRAINING));
+            registry.apply(override("payments/i-1", DeclaredInstanceStatus.DOWN));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DRAINING));
             assertThat(registry.lastChanges()).extracting(InstanceChange::key).containsExactly(key("payments/i-2"));
             long revision = registry.revision();
-            registry.apply(
-                    override(ZONE_A, DeclaredStatus.UP)); // takes effect only for orders, which has no other override
+            registry.apply(override(
+                    ZONE_A, DeclaredInstanceStatus.UP)); // takes effect only for orders, which has no other override
             registry.apply(new ClearOverride(OverrideScope.of(key("payments/i-1"))));
             assertThat(effectiveScope("payments/i-1")).isEqualTo(PAYMENTS);
             assertThat(registry.revision()).isEqualTo(revision + 2);
@@ -158,8 +158,8 @@ class ServiceAndZoneOverrideTest {
 
         @Test
         void clearingItActivatesTheNextOverride() {
-            registry.apply(override(PAYMENTS, DeclaredStatus.DOWN));
-            registry.apply(override(ZONE_A, DeclaredStatus.DRAINING));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DOWN));
+            registry.apply(override(ZONE_A, DeclaredInstanceStatus.DRAINING));
             assertThat(registry.apply(new ClearOverride(PAYMENTS))).isEqualTo(CommandOutcome.DONE);
             assertThat(registry.status("payments/i-1")).isEqualTo(EffectiveStatus.DRAINING);
             assertThat(registry.status("payments/i-2")).isEqualTo(EffectiveStatus.UP);
@@ -171,21 +171,21 @@ class ServiceAndZoneOverrideTest {
 
         @Test
         void neverImprovesTheStatusOrHidesLeaseExpiry() {
-            registry.apply(updateStatus("payments/i-1", first.id(), DeclaredStatus.DOWN));
-            registry.apply(override(PAYMENTS, DeclaredStatus.DRAINING));
+            registry.apply(updateStatus("payments/i-1", first.id(), DeclaredInstanceStatus.DOWN));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DRAINING));
             assertThat(registry.status("payments/i-1")).isEqualTo(EffectiveStatus.DOWN);
             registry.advance(TTL_MILLIS);
             registry.expireAll();
             assertThat(registry.status("payments/i-1")).isEqualTo(EffectiveStatus.LAPSED);
             assertThat(registry.status("payments/i-2")).isEqualTo(EffectiveStatus.LAPSED);
             registry.renew(first);
-            registry.apply(updateStatus("payments/i-1", first.id(), DeclaredStatus.UP));
+            registry.apply(updateStatus("payments/i-1", first.id(), DeclaredInstanceStatus.UP));
             assertThat(registry.status("payments/i-1")).isEqualTo(EffectiveStatus.DRAINING);
         }
 
         @Test
         void survivesDeregistrationAndARestart() {
-            registry.apply(override(PAYMENTS, DeclaredStatus.OUT_OF_SERVICE));
+            registry.apply(override(PAYMENTS, DeclaredInstanceStatus.OUT_OF_SERVICE));
             registry.apply(deregister("payments/i-1", first.id()));
             registry.restart();
             registry.register("payments/i-1");
@@ -194,7 +194,7 @@ class ServiceAndZoneOverrideTest {
 
         @Test
         void followsAnInstanceThatRegistersInAnotherZone() {
-            registry.apply(override(ZONE_A, DeclaredStatus.DOWN));
+            registry.apply(override(ZONE_A, DeclaredInstanceStatus.DOWN));
             registry.register(registration("payments/i-1", "zone-b"));
             assertThat(registry.status("payments/i-1")).isEqualTo(EffectiveStatus.UP);
             registry.register(registration("payments/i-2", "zone-a"));
@@ -206,7 +206,7 @@ class ServiceAndZoneOverrideTest {
                     .extracting(InstanceChange::key)
                     .containsExactly(key("carts/i-1"), key("orders/i-1"), key("payments/i-2"));
             registry.restart();
-            registry.apply(override(ZONE_A, DeclaredStatus.DOWN));
+            registry.apply(override(ZONE_A, DeclaredInstanceStatus.DOWN));
             assertThat(registry.lastChanges())
                     .extracting(InstanceChange::key)
                     .containsExactly(key("carts/i-1"), key("orders/i-1"), key("payments/i-2"));
@@ -214,7 +214,7 @@ class ServiceAndZoneOverrideTest {
 
         @Test
         void expiresForAllInstancesAtOnce() {
-            registry.apply(new SetOverride(ZONE_A, DeclaredStatus.DOWN, "power", "ana", 3_000));
+            registry.apply(new SetOverride(ZONE_A, DeclaredInstanceStatus.DOWN, "power", "ana", 3_000));
             registry.advance(2_999);
             registry.endDue();
             assertThat(registry.status("orders/i-1")).isEqualTo(EffectiveStatus.DOWN);
@@ -233,19 +233,21 @@ class ServiceAndZoneOverrideTest {
         void isRejectedAtTheLimitButCanBeReplaced() {
             for (int i = 0; i < OverrideTable.MAX_WIDE; i++) {
                 OverrideScope scope = i % 2 == 0 ? OverrideScope.of(service("s-" + i)) : zone("z-" + i);
-                assertThat(registry.apply(override(scope, DeclaredStatus.DOWN))).isEqualTo(CommandOutcome.DONE);
+                assertThat(registry.apply(override(scope, DeclaredInstanceStatus.DOWN)))
+                        .isEqualTo(CommandOutcome.DONE);
             }
-            assertThat(registry.apply(override(PAYMENTS, DeclaredStatus.DOWN)))
+            assertThat(registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DOWN)))
                     .isEqualTo(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, OverrideTable.MAX_WIDE));
             registry.restart();
-            assertThat(registry.apply(override(ZONE_A, DeclaredStatus.DOWN)))
+            assertThat(registry.apply(override(ZONE_A, DeclaredInstanceStatus.DOWN)))
                     .isEqualTo(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_OVERRIDES, OverrideTable.MAX_WIDE));
-            assertThat(registry.apply(override(zone("z-1"), DeclaredStatus.DRAINING)))
+            assertThat(registry.apply(override(zone("z-1"), DeclaredInstanceStatus.DRAINING)))
                     .isEqualTo(CommandOutcome.DONE);
-            assertThat(registry.apply(override("payments/i-1", DeclaredStatus.DOWN)))
+            assertThat(registry.apply(override("payments/i-1", DeclaredInstanceStatus.DOWN)))
                     .isEqualTo(CommandOutcome.DONE);
             registry.apply(new ClearOverride(zone("z-1")));
-            assertThat(registry.apply(override(PAYMENTS, DeclaredStatus.DOWN))).isEqualTo(CommandOutcome.DONE);
+            assertThat(registry.apply(override(PAYMENTS, DeclaredInstanceStatus.DOWN)))
+                    .isEqualTo(CommandOutcome.DONE);
         }
     }
 

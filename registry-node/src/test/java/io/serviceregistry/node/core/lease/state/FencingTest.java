@@ -7,12 +7,12 @@ import static io.serviceregistry.node.testkit.Fixtures.updateStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.core.catalog.ChangeReason;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.RejectionReason;
-import io.serviceregistry.node.core.lease.LeaseRef;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
@@ -28,8 +28,8 @@ class FencingTest {
 
     @Nested
     class WhenAnInstanceIsRegisteredAgain {
-        private final LeaseRef previous = registry.register(INSTANCE);
-        private final LeaseRef newer = registry.register(INSTANCE);
+        private final LeaseExpiryCandidate previous = registry.register(INSTANCE);
+        private final LeaseExpiryCandidate newer = registry.register(INSTANCE);
 
         @Test
         void theNewerLeaseOwnsIt() {
@@ -41,7 +41,7 @@ class FencingTest {
 
         @Test
         void theOldLeaseCanNoLongerChangeIt() {
-            registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredStatus.DOWN));
+            registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredInstanceStatus.DOWN));
             registry.apply(deregister(INSTANCE, previous.id()));
             registry.renew(previous);
             registry.expire(previous);
@@ -52,7 +52,7 @@ class FencingTest {
         @Test
         void theOldLeaseIsReportedAsReplaced() {
             assertThat(registry.renew(previous).replaced()).containsExactly(previous.id());
-            assertThat(registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredStatus.DOWN)))
+            assertThat(registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredInstanceStatus.DOWN)))
                     .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, newer.id()));
             assertThat(registry.apply(deregister(INSTANCE, previous.id())))
                     .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, newer.id()));
@@ -65,7 +65,7 @@ class FencingTest {
             registry.apply(deregister(INSTANCE, newer.id()));
             registry.restart();
             assertThat(registry.renew(previous).replaced()).containsExactly(previous.id());
-            assertThat(registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredStatus.DOWN)))
+            assertThat(registry.apply(updateStatus(INSTANCE, previous.id(), DeclaredInstanceStatus.DOWN)))
                     .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_REPLACED));
             assertThat(registry.apply(deregister(INSTANCE, previous.id())))
                     .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_REPLACED));
@@ -85,7 +85,7 @@ class FencingTest {
 
     @Nested
     class WhenALeaseIsUnknown {
-        private final LeaseRef removed = registry.register(INSTANCE);
+        private final LeaseExpiryCandidate removed = registry.register(INSTANCE);
 
         @Test
         void aRemovedInstanceCanReregister() {
@@ -98,7 +98,7 @@ class FencingTest {
         @Test
         void reregistrationIsRejectedIfANewerLeaseExists() {
             registry.apply(deregister(INSTANCE, removed.id()));
-            LeaseRef newer = registry.register(INSTANCE);
+            LeaseExpiryCandidate newer = registry.register(INSTANCE);
             assertThat(registry.renew(removed).unknown()).containsExactly(removed.id());
             assertThat(registry.apply(registerAgain(INSTANCE, removed.id())))
                     .isEqualTo(new CommandOutcome.Rejected(RejectionReason.LEASE_REPLACED, newer.id()));
@@ -107,7 +107,7 @@ class FencingTest {
         @Test
         void updateAndDeregisterReturnLeaseUnknown() {
             registry.apply(deregister(INSTANCE, removed.id()));
-            assertThat(registry.apply(updateStatus(INSTANCE, removed.id(), DeclaredStatus.DOWN)))
+            assertThat(registry.apply(updateStatus(INSTANCE, removed.id(), DeclaredInstanceStatus.DOWN)))
                     .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_UNKNOWN));
             assertThat(registry.apply(deregister(INSTANCE, removed.id())))
                     .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_UNKNOWN));
@@ -115,7 +115,7 @@ class FencingTest {
 
         @Test
         void aLeaseThatWasNeverGrantedIsUnknown() {
-            LeaseRef future = new LeaseRef(removed.id() + 1, 0);
+            LeaseExpiryCandidate future = new LeaseExpiryCandidate(removed.id() + 1, 0);
             assertThat(registry.renew(future).unknown()).containsExactly(future.id());
             assertThat(registry.apply(deregister(INSTANCE, future.id())))
                     .isEqualTo(CommandOutcome.rejected(RejectionReason.LEASE_UNKNOWN));
@@ -124,8 +124,8 @@ class FencingTest {
 
         @Test
         void renewalsInOneBatchGetSeparateResults() {
-            LeaseRef replaced = registry.register("orders/i-1");
-            LeaseRef alive = registry.register("orders/i-1");
+            LeaseExpiryCandidate replaced = registry.register("orders/i-1");
+            LeaseExpiryCandidate alive = registry.register("orders/i-1");
             registry.apply(deregister(INSTANCE, removed.id()));
             assertThat(registry.renew(removed, replaced, alive))
                     .isEqualTo(new CommandOutcome.Renewed(List.of(), List.of(replaced.id()), List.of(removed.id())));
@@ -142,7 +142,7 @@ class FencingTest {
 
         @Test
         void ifAbsentIsRejectedWithTheCurrentLeaseId() {
-            LeaseRef current = registry.register(INSTANCE);
+            LeaseExpiryCandidate current = registry.register(INSTANCE);
             assertThat(registry.apply(registerIfAbsent(INSTANCE)))
                     .isEqualTo(new CommandOutcome.Rejected(RejectionReason.INSTANCE_EXISTS, current.id()));
             assertThat(registry.lastChanges()).isEmpty();
@@ -150,7 +150,7 @@ class FencingTest {
 
         @Test
         void ifAbsentIsRejectedEvenIfTheInstanceHasExpired() {
-            LeaseRef current = registry.register(INSTANCE);
+            LeaseExpiryCandidate current = registry.register(INSTANCE);
             registry.advance(Fixtures.TTL_MILLIS);
             registry.expireAll();
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.LAPSED);
@@ -160,7 +160,7 @@ class FencingTest {
 
         @Test
         void aClientCanReplaceItsOwnLease() {
-            LeaseRef current = registry.register(INSTANCE);
+            LeaseExpiryCandidate current = registry.register(INSTANCE);
             assertThat(registry.apply(registerAgain(INSTANCE, current.id())))
                     .isInstanceOf(CommandOutcome.Registered.class);
             assertThat(registry.renew(current).replaced()).containsExactly(current.id());
@@ -168,10 +168,10 @@ class FencingTest {
 
         @Test
         void aClientCanReplaceItsOwnExpiredLease() {
-            LeaseRef current = registry.register(INSTANCE);
+            LeaseExpiryCandidate current = registry.register(INSTANCE);
             registry.advance(Fixtures.TTL_MILLIS);
             registry.expireAll();
-            LeaseRef newer = registry.register(registerAgain(INSTANCE, current.id()));
+            LeaseExpiryCandidate newer = registry.register(registerAgain(INSTANCE, current.id()));
             assertThat(registry.status(INSTANCE)).isEqualTo(EffectiveStatus.UP);
             assertThat(registry.instance(INSTANCE).instance().expiryCount()).isZero();
             registry.expire(registry.seen(newer), current);
@@ -180,7 +180,7 @@ class FencingTest {
 
         @Test
         void rejectsTheSecondRegistrationWithTheSamePreviousLease() {
-            LeaseRef previous = registry.register(INSTANCE);
+            LeaseExpiryCandidate previous = registry.register(INSTANCE);
             registry.apply(deregister(INSTANCE, previous.id()));
             assertThat(registry.applyTogether(
                             registerAgain(INSTANCE, previous.id()), registerAgain(INSTANCE, previous.id())))
@@ -194,23 +194,23 @@ class FencingTest {
     class LeaseIds {
         @Test
         void areNeverUsedTwice() {
-            LeaseRef first = registry.register(INSTANCE);
+            LeaseExpiryCandidate first = registry.register(INSTANCE);
             registry.apply(deregister(INSTANCE, first.id()));
             registry.restart();
-            LeaseRef second = registry.register(INSTANCE);
+            LeaseExpiryCandidate second = registry.register(INSTANCE);
             registry.advance(Fixtures.TTL_MILLIS + Fixtures.REMOVE_AFTER_MILLIS);
             registry.expireAll();
             registry.advance(Fixtures.REMOVE_AFTER_MILLIS);
             registry.expireAll();
             assertThat(registry.find(INSTANCE)).isNull();
             registry.restart();
-            LeaseRef third = registry.register("orders/i-1");
+            LeaseExpiryCandidate third = registry.register("orders/i-1");
             assertThat(List.of(first.id(), second.id(), third.id())).isSorted().doesNotHaveDuplicates();
         }
 
         @Test
         void areNotConsumedByRejectedRegistrations() {
-            LeaseRef first = registry.register(INSTANCE);
+            LeaseExpiryCandidate first = registry.register(INSTANCE);
             registry.apply(registerIfAbsent(INSTANCE));
             assertThat(registry.register("orders/i-1").id()).isEqualTo(first.id() + 1);
         }
@@ -235,7 +235,7 @@ class FencingTest {
         @Test
         void canUpdateAndDeregisterAnyInstance() {
             registry.register(INSTANCE);
-            assertThat(registry.apply(updateStatus(INSTANCE, UpdateInstance.ANY, DeclaredStatus.DRAINING)))
+            assertThat(registry.apply(updateStatus(INSTANCE, UpdateInstance.ANY, DeclaredInstanceStatus.DRAINING)))
                     .isEqualTo(new CommandOutcome.Updated(2));
             assertThat(registry.apply(deregister(INSTANCE, UpdateInstance.ANY))).isEqualTo(CommandOutcome.DONE);
             assertThat(registry.find(INSTANCE)).isNull();
@@ -243,7 +243,7 @@ class FencingTest {
 
         @Test
         void getNotFoundForAMissingInstance() {
-            assertThat(registry.apply(updateStatus(INSTANCE, UpdateInstance.ANY, DeclaredStatus.DRAINING)))
+            assertThat(registry.apply(updateStatus(INSTANCE, UpdateInstance.ANY, DeclaredInstanceStatus.DRAINING)))
                     .isEqualTo(CommandOutcome.rejected(RejectionReason.INSTANCE_NOT_FOUND));
             assertThat(registry.apply(deregister(INSTANCE, UpdateInstance.ANY)))
                     .isEqualTo(CommandOutcome.rejected(RejectionReason.INSTANCE_NOT_FOUND));

@@ -16,8 +16,8 @@ import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.ExpiryPolicy;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.LeaseOwner;
-import io.serviceregistry.node.core.lease.LeaseRef;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ class LeaseDomainTest {
 
     private void expireAt(long timeMillis, long id) {
         kernel.beginEntry(new LogEntryHeader(1, context.logIndex() + 1, 1, timeMillis));
-        apply(new ExpireLeases(1, List.of(new LeaseRef(id, 0))));
+        apply(new ExpireLeases(1, List.of(new LeaseExpiryCandidate(id, 0))));
     }
 
     private CommandOutcome.Renewed renew(long id) {

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.codec.CommandCodec;
 import io.serviceregistry.node.core.catalog.CheckStatus;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.HealthCheck;
-import io.serviceregistry.node.core.catalog.InstanceOrigin;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.FeatureLevel;
@@ -32,11 +32,11 @@ class InstanceSpecCopyTest {
             .tags(List.of("canary"))
             .zone("a")
             .weight(7)
-            .status(DeclaredStatus.STARTING)
+            .status(DeclaredInstanceStatus.STARTING)
             .checks(List.of(Fixtures.check("disk", CheckStatus.PASSING)))
             .ttlMillis(20_000)
             .removeAfterMillis(30_000)
-            .origin(new InstanceOrigin("eureka", "{}"))
+            .origin(new ProtocolSpecificData("eureka", "{}"))
             .build();
 
     @Test

@@ -6,12 +6,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
-import io.serviceregistry.node.api.operation.InstanceCriteria;
 import io.serviceregistry.node.api.operation.InstancePager.Page;
+import io.serviceregistry.node.api.operation.InstanceSelectionCriteria;
 import io.serviceregistry.node.api.operation.SelectedInstances;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -31,7 +31,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class LookupResultCacheTest {
-    private static final List<InstanceCriteria> CHOICES = List.of(
+    private static final List<InstanceSelectionCriteria> CHOICES = List.of(
             choice(HealthFilter.HEALTHY, "", 1),
             choice(HealthFilter.ALIVE, "", 1),
             choice(HealthFilter.ALL, "", 1),
@@ -50,7 +50,7 @@ class LookupResultCacheTest {
                     new LookupResultCache(new ProtobufInstanceCache(), random.nextInt(3) == 0 ? 5_000 : 1 << 20);
             StateMachineDriver registry = new StateMachineDriver();
             RandomLog log = new RandomLog(seed);
-            ReadView former = view(registry);
+            AuthorizedReadView former = view(registry);
             int compared = 0;
             for (int i = 0; i < 300; i++) {
                 LogEntry entry = log.next(registry.image());
@@ -58,7 +58,7 @@ class LookupResultCacheTest {
                 if (random.nextInt(40) == 0) {
                     registry.restart();
                 }
-                ReadView current = view(registry);
+                AuthorizedReadView current = view(registry);
                 for (int reads = random.nextInt(4); reads > 0; reads--) {
                     // Occasionally read from a stale view.
                     compared += compare(cache, random.nextInt(4) == 0 ? former : current, random);
@@ -77,7 +77,7 @@ class LookupResultCacheTest {
         ByteString unchanging = before.withoutLeases(whole(before));
         registry.advance(1_000);
         registry.renew(lease);
-        ReadView after = view(registry);
+        AuthorizedReadView after = view(registry);
 
         EncodedLookupResult renewed = of(after);
         assertThat(renewed).isSameAs(before);
@@ -101,7 +101,7 @@ class LookupResultCacheTest {
             cache.of(
                     view(registry).view(),
                     Fixtures.service("a"),
-                    new InstanceCriteria(HealthFilter.ALL, selector, "", 1));
+                    new InstanceSelectionCriteria(HealthFilter.ALL, selector, "", 1));
         }
         assertThat(cache.size()).isBetween(1, 100);
     }
@@ -110,12 +110,12 @@ class LookupResultCacheTest {
     void encodesTheCompleteListOncePerView() {
         StateMachineDriver registry = StateMachineDriver.started();
         registry.registerMany("a", 3, Fixtures.TTL_MILLIS, 60_000);
-        ReadView from = view(registry);
+        AuthorizedReadView from = view(registry);
         EncodedLookupResult selection = of(from);
         ByteString list = selection.withLeases(whole(selection), from);
         assertThat(selection.withLeases(whole(selection), from)).isSameAs(list);
         registry.advance(1_000);
-        ReadView later = view(registry);
+        AuthorizedReadView later = view(registry);
         assertThat(selection.withLeases(whole(selection), later)).isNotEqualTo(list);
     }
 
@@ -124,7 +124,7 @@ class LookupResultCacheTest {
         StateMachineDriver registry = StateMachineDriver.started();
         registry.registerMany("a", 5, Fixtures.TTL_MILLIS, 60_000);
         EncodedLookupResult healthy = of(view(registry));
-        registry.apply(Fixtures.override("a/i-0", DeclaredStatus.DOWN));
+        registry.apply(Fixtures.override("a/i-0", DeclaredInstanceStatus.DOWN));
         EncodedLookupResult overridden = of(view(registry));
         assertThat(overridden).isNotSameAs(healthy);
         assertThat(overridden.selection().instances()).hasSize(4);
@@ -149,7 +149,7 @@ class LookupResultCacheTest {
 
         registry.registerMany("large", 20, Fixtures.TTL_MILLIS, 60_000);
         int before = small.size();
-        ReadView from = view(registry);
+        AuthorizedReadView from = view(registry);
         EncodedLookupResult large = small.of(from.view(), Fixtures.service("large"), CHOICES.get(0));
         assertThat(large.selection().instances()).hasSize(20);
         assertThat(small.size()).as("too large to be kept").isEqualTo(before);
@@ -166,9 +166,9 @@ class LookupResultCacheTest {
         assertThat(here.isRepeated()).isEqualTo(there.isRepeated());
     }
 
-    private static int compare(LookupResultCache cache, ReadView from, SplittableRandom random) {
+    private static int compare(LookupResultCache cache, AuthorizedReadView from, SplittableRandom random) {
         ServiceKey service = Fixtures.service(List.of("a", "b", "none").get(random.nextInt(3)));
-        InstanceCriteria choice = CHOICES.get(random.nextInt(CHOICES.size()));
+        InstanceSelectionCriteria choice = CHOICES.get(random.nextInt(CHOICES.size()));
         SelectedInstances expected = SelectedInstances.of(from.view(), service, choice);
         EncodedLookupResult selection = cache.of(from.view(), service, choice);
         assertThat(selection.selection()).isEqualTo(expected);
@@ -188,12 +188,12 @@ class LookupResultCacheTest {
         return instances.size();
     }
 
-    private EncodedLookupResult of(ReadView from) {
+    private EncodedLookupResult of(AuthorizedReadView from) {
         return selections.of(from.view(), Fixtures.service("a"), CHOICES.get(0));
     }
 
-    private static InstanceCriteria choice(HealthFilter filter, String zone, int minInZone) {
-        return new InstanceCriteria(filter, InstanceSelector.ALL, zone, minInZone);
+    private static InstanceSelectionCriteria choice(HealthFilter filter, String zone, int minInZone) {
+        return new InstanceSelectionCriteria(filter, InstanceSelector.ALL, zone, minInZone);
     }
 
     private static Page whole(EncodedLookupResult selection) {
@@ -208,7 +208,7 @@ class LookupResultCacheTest {
         }
     }
 
-    private static ReadView view(StateMachineDriver registry) {
-        return new ReadView(new CatalogView(registry.image()), OptionalLong.empty(), Permissions.NONE);
+    private static AuthorizedReadView view(StateMachineDriver registry) {
+        return new AuthorizedReadView(new CatalogView(registry.image()), OptionalLong.empty(), Permissions.NONE);
     }
 }

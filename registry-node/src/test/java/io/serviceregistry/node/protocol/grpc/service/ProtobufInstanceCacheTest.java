@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.serviceregistry.node.api.view.ReadView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.access.Permissions;
-import io.serviceregistry.node.core.catalog.DeclaredStatus;
+import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.StatusOverride;
@@ -29,7 +29,7 @@ class ProtobufInstanceCacheTest {
             ProtobufInstanceCache encoded = new ProtobufInstanceCache();
             StateMachineDriver registry = new StateMachineDriver();
             RandomLog log = new RandomLog(seed);
-            ReadView former = view(registry);
+            AuthorizedReadView former = view(registry);
             int compared = 0;
             for (int i = 0; i < 200; i++) {
                 LogEntry entry = log.next(registry.image());
@@ -59,10 +59,10 @@ class ProtobufInstanceCacheTest {
         ProtobufInstanceCache encoded = new ProtobufInstanceCache();
         StateMachineDriver registry = StateMachineDriver.started();
         registry.register("a/i");
-        ReadView from = view(registry);
+        AuthorizedReadView from = view(registry);
         InstanceView plain = instances(from).get(0);
-        StatusOverride drain =
-                new StatusOverride(OverrideScope.of(plain.instance().key()), DeclaredStatus.DRAINING, "", "", 0);
+        StatusOverride drain = new StatusOverride(
+                OverrideScope.of(plain.instance().key()), DeclaredInstanceStatus.DRAINING, "", "", 0);
 
         assertThat(read(encoded.withoutLease(plain)).getHeld()).isFalse();
         assertThat(read(encoded.withoutLease(new InstanceView(plain.instance(), null, true)))
@@ -81,10 +81,10 @@ class ProtobufInstanceCacheTest {
         registry.register("a/i");
         registry.advance(Fixtures.TTL_MILLIS);
         registry.expireAll();
-        ReadView from = view(registry);
+        AuthorizedReadView from = view(registry);
         InstanceView lapsed = instances(from).get(0);
-        StatusOverride drain =
-                new StatusOverride(OverrideScope.of(lapsed.instance().key()), DeclaredStatus.DRAINING, "", "", 0);
+        StatusOverride drain = new StatusOverride(
+                OverrideScope.of(lapsed.instance().key()), DeclaredInstanceStatus.DRAINING, "", "", 0);
 
         assertThat(read(encoded.withoutLease(lapsed)).getHealthy()).isFalse();
         assertThat(read(encoded.withoutLease(new InstanceView(lapsed.instance(), null, true)))
@@ -100,7 +100,7 @@ class ProtobufInstanceCacheTest {
         ProtobufInstanceCache encoded = new ProtobufInstanceCache();
         StateMachineDriver registry = StateMachineDriver.started();
         registry.register("a/i");
-        ReadView from = view(registry);
+        AuthorizedReadView from = view(registry);
         InstanceView instance = instances(from).get(0);
         encoded.withoutLease(instance);
         int kept = encoded.size();
@@ -109,7 +109,7 @@ class ProtobufInstanceCacheTest {
         assertThat(encoded.size()).isEqualTo(kept).isEqualTo(1);
     }
 
-    private static int compare(ProtobufInstanceCache encoded, ReadView from) {
+    private static int compare(ProtobufInstanceCache encoded, AuthorizedReadView from) {
         List<InstanceView> instances = instances(from);
         for (InstanceView instance : instances) {
             assertThat(read(encoded.withoutLease(instance))).isEqualTo(InstanceProtoMapper.withoutLease(instance));
@@ -125,11 +125,11 @@ class ProtobufInstanceCacheTest {
         }
     }
 
-    private static List<InstanceView> instances(ReadView from) {
+    private static List<InstanceView> instances(AuthorizedReadView from) {
         return List.copyOf(ChangeSetReplay.catalog(from.view().image()).values());
     }
 
-    private static ReadView view(StateMachineDriver registry) {
-        return new ReadView(new CatalogView(registry.image()), OptionalLong.empty(), Permissions.NONE);
+    private static AuthorizedReadView view(StateMachineDriver registry) {
+        return new AuthorizedReadView(new CatalogView(registry.image()), OptionalLong.empty(), Permissions.NONE);
     }
 }

@@ -1,0 +1,122 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.serviceregistry.bench.cluster.ServerReadinessPoller;
+import io.serviceregistry.bench.load.ClientCredentials;
+import io.serviceregistry.bench.load.GrpcChannels;
+import io.serviceregistry.testkit.NodeProcesses;
+import io.serviceregistry.testkit.Polling;
+import io.serviceregistry.testkit.ServerProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A benchmarked cluster of three processes with a gRPC API (the registry or etcd), whose nodes can be killed and restarted. */
+abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
+    private final Path directory;
+    private final Map<String, ServerProcess> processes = new ConcurrentSkipListMap<>();
+
+    /** Creates a cluster that keeps its data and logs in an existing directory. */
+    BenchmarkedGrpcCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    abstract List<String> ids();
+
+    /** Returns the client addresses of the nodes, in the order of {@link #ids}. */
+    abstract List<String> addresses();
+
+    /** Returns the command that runs a node. */
+    abstract List<String> command(String id);
+
+    /** Performs a linearizable read. Throws {@code StatusRuntimeException} on failure. */
+    abstract void read(Channel channel, Duration deadline);
+
+    /** Returns true if the node behind the channel reports that it is the leader. Throws {@code StatusRuntimeException} on failure. */
+    abstract boolean isLeader(Channel channel, Duration deadline);
+
+    /**
+     * Writes an instance. Supports only a single writer, and is idempotent for the same number. Throws {@code StatusRuntimeException} on
+     * failure.
+     *
+     * @param number the sequence number of the write, starting at 1
+     */
+    abstract void write(Channel channel, long number, Duration deadline);
+
+    /** Starts a node that is not running, with its existing data, and returns immediately. */
+    final void start(String id) {
+        processes.put(id, ServerProcess.start(id, command(id), directory, log(id)));
+    }
+
+    /** Starts all nodes, and returns the seconds until all of them had served a linearizable read. */
+    final double startAll() {
+        return startAndAwait(ids());
+    }
+
+    /** Starts the given nodes, and returns the seconds until all of them had served a linearizable read. */
+    final double startAndAwait(List<String> ids) {
+        long startNanos = System.nanoTime();
+        ids.forEach(this::start);
+        ids.forEach(this::awaitReady);
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+
+    /**
+     * Blocks until a node serves a linearizable read. Polls with a plain socket first, because failing gRPC calls would
+     * take CPU from the nodes whose startup is being timed.
+     */
+    final void awaitReady(String id) {
+        String address = addresses().get(ids().indexOf(id));
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        Polling.await(id + " to listen: see " + log(id), () -> {
+            process(id).requireAlive();
+            return NodeProcesses.accepts("127.0.0.1", port);
+        });
+        ServerReadinessPoller.untilSuccess(
+                address,
+                ClientCredentials.NONE,
+                Polling.INTERVAL,
+                channel -> read(channel, ServerReadinessPoller.DEADLINE));
+    }
+
+    /** Returns the id of the leader, waiting until there is one. */
+    final String leader() {
+        AtomicInteger polls = new AtomicInteger(-1);
+        Polling.await("a leader of " + name(), () -> isLeader(polls.incrementAndGet() % ids().size()));
+        return ids().get(polls.get() % ids().size());
+    }
+
+    private boolean isLeader(int node) {
+        ManagedChannel channel = GrpcChannels.builderFor(addresses().get(node)).build();
+        try {
+            return isLeader(channel, ServerReadinessPoller.DEADLINE);
+        } catch (StatusRuntimeException e) {
+            return false; // The node does not respond.
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    final ServerProcess process(String id) {
+        return Objects.requireNonNull(processes.get(id), id);
+    }
+
+    @Override
+    public final List<ServerProcess> processes() {
+        return List.copyOf(processes.values());
+    }
+
+    final Path directory() {
+        return directory;
+    }
+
+    final Path log(String id) {
+        return directory.resolve(id + ".log");
+    }
+}

@@ -1,0 +1,37 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+/**
+ * The durations, repetitions and sizes of the benchmarks of {@code registry-bench compare}.
+ *
+ * @param rounds the number of paired runs per metric
+ * @param firstWarmUpSeconds the warm-up before the first round of a metric
+ * @param warmUpSeconds the warm-up before each run
+ * @param measureSeconds the measurement period of each run
+ * @param kills the number of leader kills per system
+ * @param instances the number of instances when memory and restarts are measured
+ * @param restarts the number of follower restarts per system
+ * @param seed the random seed
+ * @param further whether the registry is also compared with a new leader, a gRPC echo server and ZooKeeper
+ * @param mixedLoadSeconds the duration of the mixed load; registrations are measured halfway through and after it
+ */
+record ComparisonSettings(
+        int rounds,
+        double firstWarmUpSeconds,
+        double warmUpSeconds,
+        double measureSeconds,
+        int kills,
+        int instances,
+        int restarts,
+        long seed,
+        boolean further,
+        double mixedLoadSeconds) {
+    /** Returns the default plan, which takes less than an hour for all benchmarks. */
+    static ComparisonSettings full(long seed) {
+        return new ComparisonSettings(5, 30, 1, 4, 20, 100_000, 5, seed, true, 60);
+    }
+
+    /** Returns the plan for {@code --quick}, which takes about 13 minutes on two cores. */
+    static ComparisonSettings quick(long seed) {
+        return new ComparisonSettings(3, 5, 0.5, 2, 5, 100_000, 3, seed, false, 60);
+    }
+}

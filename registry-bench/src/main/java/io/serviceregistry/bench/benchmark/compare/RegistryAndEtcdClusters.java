@@ -1,0 +1,25 @@
+package io.serviceregistry.bench.benchmark.compare;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A registry cluster and an etcd cluster, of which one is under load at a time. The other is idle but not suspended, because a suspended
+ * cluster would hold an election when it resumes.
+ *
+ * @param progress receives progress messages
+ */
+record RegistryAndEtcdClusters(
+        LaunchedRegistryCluster registry, BenchmarkedGrpcCluster peer, Consumer<String> progress) {
+    /** Connections to each node; enough that a single connection is not the bottleneck. */
+    static final int CONNECTIONS_PER_NODE = 2;
+
+    /** Lease TTL; longer than any benchmark, so that no lease expires. */
+    static final Duration TTL = Duration.ofHours(1);
+
+    /** Returns both clusters, the registry first. */
+    List<BenchmarkedGrpcCluster> both() {
+        return List.of(registry, peer);
+    }
+}

@@ -1,0 +1,101 @@
+package io.serviceregistry.bench.robustness.model;
+
+import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.Outcome;
+
+/**
+ * Dispatches one command to the model of its domain, after it has passed authorization and deduplication. Follows
+ * the command table in docs/internals/model.md.
+ */
+record ModelCommandDispatcher(
+        ModelState state,
+        ModelChangeCollector changes,
+        SelfPreservationModel preservation,
+        ReadModel reads,
+        AccessControlModel grants) {
+    Outcome perform(LoggedCommand command) {
+        HealthCheckModel checks = new HealthCheckModel(state);
+        LeaseModel leases = new LeaseModel(state, changes, preservation, checks);
+        RegistrationModel registrations = new RegistrationModel(state, changes, preservation, leases, checks);
+        OverrideModel overrides = new OverrideModel(state, changes, reads);
+        return switch (command.getCommandCase()) {
+            case REGISTER -> registrations.register(command.getRegister());
+            case RENEW -> leases.renew(command.getRenew());
+            case UPDATE -> registrations.update(command.getUpdate());
+            case DEREGISTER ->
+                registrations.deregister(
+                        command.getDeregister().getKey(),
+                        command.getDeregister().getLeaseId());
+            case EXPIRE -> leases.expire(command.getExpire());
+            case BEGIN_TERM -> {
+                if (command.getBeginTerm().getProposerTerm() == state.term) {
+                    state.startedTerm = state.term;
+                    state.graceUntilMillis = state.nowMillis + state.settings.getGraceMillis();
+                }
+                yield ModelOutcomes.DONE;
+            }
+            case ADOPT_SETTINGS -> {
+                state.settings = command.getAdoptSettings().getSettings();
+                yield ModelOutcomes.DONE;
+            }
+            case SET_OVERRIDE -> {
+                var set = command.getSetOverride();
+                yield overrides.set(new ModelStatusOverride(
+                        ModelOverrideScope.of(set.getKey()),
+                        set.getStatus(),
+                        set.getReason(),
+                        set.getOwner(),
+                        state.expiryAfter(set.getExpiresAfterMillis())));
+            }
+            case SET_WIDE_OVERRIDE -> {
+                var set = command.getSetWideOverride();
+                yield overrides.set(new ModelStatusOverride(
+                        ModelOverrideScope.of(set.getScope()),
+                        set.getStatus(),
+                        set.getReason(),
+                        set.getOwner(),
+                        state.expiryAfter(set.getExpiresAfterMillis())));
+            }
+            case CLEAR_OVERRIDE ->
+                overrides.clear(ModelOverrideScope.of(command.getClearOverride().getKey()));
+            case CLEAR_WIDE_OVERRIDE ->
+                overrides.clear(
+                        ModelOverrideScope.of(command.getClearWideOverride().getScope()));
+            case RELEASE_HOLD ->
+                leases.release(new ModelServiceKey(
+                        command.getReleaseHold().getNamespace(),
+                        command.getReleaseHold().getService()));
+            case END_DUE -> {
+                if (command.getEndDue().getProposerTerm() == state.term) {
+                    overrides.removeExpired();
+                    preservation.due().forEach(leases::release);
+                    grants.removeExpired();
+                }
+                yield ModelOutcomes.DONE;
+            }
+            case RAISE_FEATURE_LEVEL -> {
+                if (command.getRaiseFeatureLevel().getProposerTerm() == state.term) {
+                    state.level =
+                            Math.max(state.level, command.getRaiseFeatureLevel().getLevel());
+                }
+                yield ModelOutcomes.DONE;
+            }
+            case FOUND_CLUSTER -> {
+                if (state.bootstrapId == 0) {
+                    state.bootstrapId = Math.max(
+                            state.nextLeaseId, command.getFoundCluster().getFoundingId());
+                    state.nextLeaseId = state.bootstrapId;
+                }
+                yield ModelOutcomes.DONE;
+            }
+            case SET_GRANT -> grants.set(command.getSetGrant());
+            case REVOKE_GRANT -> grants.revoke(command.getRevokeGrant().getWho());
+            case SET_CLOSED -> grants.setClosed(command.getSetClosed().getClosed());
+            case REPORT_CHECK -> registrations.report(command.getReportCheck());
+            case REMOVE_CRITICAL -> leases.removeCritical(command.getRemoveCritical());
+            case BARRIER, COMPARE_STATES -> ModelOutcomes.DONE;
+            case COMMAND_NOT_SET ->
+                throw new IllegalArgumentException("the model does not support the command: " + command);
+        };
+    }
+}

@@ -1,0 +1,34 @@
+package io.serviceregistry.checks;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.concurrent.CompletableFuture;
+
+/** The last Netty handler of a probe's connection or stream. Fails the probe if the channel closes or breaks before a result. */
+final class ProbeConnectionErrorHandler extends ChannelInboundHandlerAdapter {
+    private final CompletableFuture<ProbeResult> result;
+
+    ProbeConnectionErrorHandler(CompletableFuture<ProbeResult> result) {
+        this.result = result;
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        result.complete(ProbeResult.critical("closed without an answer"));
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        // A TLS handshake failure is signalled here before it closes the HTTP/2 streams.
+        if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
+            exceptionCaught(context, handshake.cause());
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        result.complete(ProbeResult.critical(ProbeErrorFormatter.of(failure)));
+    }
+}

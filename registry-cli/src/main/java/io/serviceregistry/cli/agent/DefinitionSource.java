@@ -1,8 +1,0 @@
-package io.serviceregistry.cli.agent;
-
-/** The origin of an instance definition. If two sources define the same instance, the one declared first here wins. */
-public enum DefinitionSource {
-    FILE,
-    DOCKER,
-    API
-}

@@ -1,0 +1,61 @@
+package io.serviceregistry.cli.cluster;
+
+import io.serviceregistry.client.NodeRole;
+import io.serviceregistry.client.NodeStatus;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of one member in a cluster report.
+ *
+ * @param status the status that the member returned, or null if it returned none
+ * @param position the member's log index and state digest, or null if it returned no status
+ * @param accessDenied whether the member is running but denied access to the caller
+ */
+public record MemberStatusReport(
+        MemberDescriptor descriptor,
+        @Nullable NodeStatus status,
+        @Nullable DigestAtIndex position,
+        boolean accessDenied) {
+    /** Creates a report for a member that did not deny access. */
+    public MemberStatusReport(
+            MemberDescriptor descriptor, @Nullable NodeStatus status, @Nullable DigestAtIndex position) {
+        this(descriptor, status, position, false);
+    }
+
+    public String id() {
+        return descriptor.id();
+    }
+
+    /** Returns the member's role or why it has none: leader, follower, candidate, not_serving, stopped, paused, unreachable or refusing. */
+    public String role() {
+        if (status != null) {
+            return status.header().role().name().toLowerCase(Locale.ROOT);
+        }
+        if (accessDenied) {
+            return "refusing";
+        }
+        return descriptor.process() == null || descriptor.mayRespond()
+                ? "unreachable"
+                : descriptor.process().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns true if the member is a ready leader or follower. */
+    public boolean healthy() {
+        return status != null
+                && status.ready()
+                && (isLeader() || status.header().role() == NodeRole.FOLLOWER);
+    }
+
+    /** Returns a human-readable reason why the member is unhealthy, or the empty string if it is healthy. */
+    public String problem() {
+        if (healthy()) {
+            return "";
+        }
+        return status == null ? role() : status.notReadyReason().isEmpty() ? role() : status.notReadyReason();
+    }
+
+    boolean isLeader() {
+        return status != null && status.header().role() == NodeRole.LEADER;
+    }
+}

@@ -1,0 +1,50 @@
+package io.serviceregistry.cli.command.access;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.command.common.AtomicOutputFile;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.client.Token;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Writes a new token to a file or to standard output. Standard output gets only the token, so {@code $(...)} can capture it. */
+final class NewTokenWriter {
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "Write the token to this file, readable only by you, instead of printing it.")
+    private @Nullable Path file;
+
+    @Option(names = "--force", description = "Overwrite the file if it exists.")
+    private boolean force;
+
+    /**
+     * Activates and outputs the token. With {@code --out}, the token is fsynced to a temporary file, then activated, and only then moved
+     * over the previous file, so readers of that file never see an invalid token.
+     */
+    void deliver(CliInvocationContext session, Token token, Supplier<ObjectNode> activate) {
+        Path target = file;
+        if (target == null) {
+            session.print(activate.get().put("token", token.text()).putNull("file"), token.text());
+            return;
+        }
+        try {
+            ObjectNode json = AtomicOutputFile.at(target, force).write(temporary -> {
+                Files.writeString(temporary, token.text() + '\n', StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+                return activate.get();
+            });
+            session.print(
+                    json.putNull("token").put("file", target.toString()),
+                    () -> session.terminal().notice("Wrote the token to " + target + '.'));
+        } catch (IOException e) {
+            throw new CliException(CliExitCode.FAILED, "NOT_WRITTEN", target + " cannot be written: " + e);
+        }
+    }
+}

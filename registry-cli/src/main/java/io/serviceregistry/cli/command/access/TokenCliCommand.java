@@ -1,0 +1,129 @@
+package io.serviceregistry.cli.command.access;
+
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.option.ConsistencyOptions;
+import io.serviceregistry.cli.command.option.GrantOptions;
+import io.serviceregistry.cli.output.json.AccessControlJson;
+import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.cli.output.text.AccessControlFormatter;
+import io.serviceregistry.client.GrantRequest;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.Token;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code token} commands, which manage tokens. Secrets are generated locally, and only their hashes reach the registry. */
+@Command(name = "token", description = "Create, list and revoke tokens.")
+public final class TokenCliCommand extends CommandGroup {
+    /** Generates an operator token offline. */
+    @Command(
+            name = "new",
+            description = {
+                "Generate an operator token and its line for auth.operators.",
+                "Works offline. The token has all permissions on every node whose auth.operators file"
+                        + " contains the line."
+            })
+    public static final class New extends CliCommand {
+
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
+        private String name = "";
+
+        @Mixin
+        private NewTokenWriter output = new NewTokenWriter();
+
+        @Option(
+                names = "--operators",
+                paramLabel = "FILE",
+                description = "Append the token's line to this operators file.")
+        private @Nullable Path operators;
+
+        @Override
+        protected void execute() {
+            Token token = Token.generate(name);
+            output.deliver(session, token, () -> {
+                if (operators != null) {
+                    OperatorTokensFile.append(operators, token);
+                }
+                return WriteResultJson.empty().put("who", "operator:" + name).put("line", token.operatorLine());
+            });
+            session.noticeUnlessJson(
+                    operators == null
+                            ? "Add this line to the auth.operators file of each node:\n" + token.operatorLine()
+                            : "Added the token's line to " + operators
+                                    + ". Use this file as auth.operators on each node.");
+        }
+    }
+
+    /** Creates a token with a grant. */
+    @Command(
+            name = "create",
+            description = {
+                "Create a token with the given permissions.",
+                "The token is shown only once, because the registry stores only its hash."
+            })
+    public static final class Create extends CliCommand {
+
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
+        private String name = "";
+
+        @Mixin
+        private GrantOptions grant = new GrantOptions();
+
+        @Mixin
+        private NewTokenWriter output = new NewTokenWriter();
+
+        @Override
+        protected void execute() {
+            Token token = Token.generate(name);
+            GrantRequest request = grant.request(token.who(), token.hash());
+            RegistryClient client = session.client(); // fail before a file is written
+            output.deliver(session, token, () -> AccessControlJson.granted(request, client.setGrant(request)));
+            session.noticeUnlessJson(AccessControlFormatter.granted(request));
+        }
+    }
+
+    /** Lists the tokens. */
+    @Command(
+            name = "list",
+            description = {
+                "List the tokens, without their secrets.",
+                "Operator tokens are not listed. They are in the auth.operators file of each node."
+            })
+    public static final class ListAll extends CliCommand {
+
+        @Mixin
+        private ConsistencyOptions consistency = new ConsistencyOptions();
+
+        @Override
+        protected void execute() {
+            GrantListAndRevoke.list(session, "token:", consistency.options());
+        }
+    }
+
+    /** Revokes a token. */
+    @Command(name = "revoke", description = "Revoke a token on all nodes.")
+    public static final class Revoke extends CliCommand {
+
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
+        private String name = "";
+
+        @Override
+        protected void execute() {
+            GrantListAndRevoke.revoke(session, name.startsWith("token:") ? name : "token:" + name);
+        }
+    }
+}

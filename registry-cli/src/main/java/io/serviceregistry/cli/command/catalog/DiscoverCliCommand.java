@@ -1,0 +1,72 @@
+package io.serviceregistry.cli.command.catalog;
+
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.option.ConsistencyOptions;
+import io.serviceregistry.cli.command.option.InstanceFilterOption;
+import io.serviceregistry.cli.command.option.NamespaceOption;
+import io.serviceregistry.cli.command.option.PageOptions;
+import io.serviceregistry.cli.command.option.PreferredZoneOptions;
+import io.serviceregistry.cli.command.option.SelectorOption;
+import io.serviceregistry.cli.output.json.ServiceJson;
+import io.serviceregistry.cli.output.text.InstanceFormatter;
+import io.serviceregistry.cli.output.text.ServiceFormatter;
+import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.ServiceInstances;
+import io.serviceregistry.client.ServiceQuery;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** The {@code discover} command, which lists the instances of a service. */
+@Command(
+        name = "discover",
+        description = {
+            "List the instances of a service.",
+            "Lists only healthy instances by default. If none matches, prints the reason."
+        })
+public final class DiscoverCliCommand extends CliCommand {
+
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
+    private String service = "";
+
+    @ArgGroup
+    private @Nullable InstanceFilterOption filter;
+
+    @Mixin
+    private SelectorOption selector = new SelectorOption();
+
+    @ArgGroup(exclusive = false)
+    private @Nullable PreferredZoneOptions zone;
+
+    @Mixin
+    private PageOptions page = new PageOptions();
+
+    @Mixin
+    private NamespaceOption namespace = new NamespaceOption();
+
+    @Mixin
+    private ConsistencyOptions consistency = new ConsistencyOptions();
+
+    @Override
+    protected void execute() {
+        ServiceQuery allZones = ServiceQuery.of(service)
+                .inNamespace(namespace.value())
+                .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
+                .withSelector(selector.value())
+                .withRead(consistency.options());
+        ServiceQuery query = page.applyTo(zone == null ? allZones : zone.applyTo(allZones));
+        ServiceInstances found = session.client().discover(query);
+        session.print(ServiceJson.of(namespace.value(), found), () -> print(found));
+    }
+
+    private void print(ServiceInstances found) {
+        if (found.instances().isEmpty()) {
+            session.terminal().print(ServiceFormatter.emptyMessage(found));
+        } else {
+            session.terminal().print(InstanceFormatter.table(found.instances()));
+        }
+        session.terminal().print(ServiceFormatter.footer(found));
+    }
+}

@@ -1,0 +1,36 @@
+package io.serviceregistry.cli.command.catalog;
+
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.PagedListing;
+import io.serviceregistry.cli.command.option.ConsistencyOptions;
+import io.serviceregistry.cli.output.json.NamespaceJson;
+import io.serviceregistry.cli.output.text.NamespaceFormatter;
+import io.serviceregistry.client.NamespacePage;
+import io.serviceregistry.client.NamespaceSummary;
+import io.serviceregistry.client.NamespacesQuery;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** The {@code namespaces} command, which lists the namespaces that contain at least one instance. */
+@Command(name = "namespaces", description = "List the namespaces with their service and instance counts.")
+public final class ListNamespacesCliCommand extends CliCommand {
+
+    @Mixin
+    private ConsistencyOptions consistency = new ConsistencyOptions();
+
+    @Override
+    protected void execute() {
+        NamespacesQuery query =
+                NamespacesQuery.all().withPageSize(PagedListing.PAGE_SIZE).withRead(consistency.options());
+        PagedListing<NamespaceSummary> all = PagedListing.fetchAll(
+                token -> session.client().listNamespaces(query.withPageToken(token)),
+                NamespacePage::namespaces,
+                NamespacePage::nextPageToken,
+                NamespacePage::header);
+        all.print(
+                session,
+                NamespaceJson.of(all.header(), all.items()),
+                NamespaceFormatter::table,
+                "No namespace has an instance.");
+    }
+}

@@ -1,0 +1,148 @@
+package io.serviceregistry.cli.command.cluster;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.command.cluster.MembershipChangeRunner.Goal;
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.output.TextTable;
+import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.client.Member;
+import io.serviceregistry.client.Members;
+import io.serviceregistry.client.NewMember;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code members} commands, which list and change the membership of a cluster. */
+@Command(name = "members", description = "List, add, replace and remove cluster members.")
+public final class MembersCliCommand extends CommandGroup {
+
+    /** Lists the members. */
+    @Command(name = "list", description = "List the members with their addresses and current log indexes.")
+    public static final class ListAll extends CliCommand {
+
+        @Override
+        protected void execute() {
+            Members members = session.client().listMembers();
+            session.print(json(members), () -> session.terminal().print(table(members)));
+        }
+
+        private static TextTable table(Members members) {
+            TextTable table = new TextTable("NODE", "VOTES", "CLIENTS", "HTTP", "NODES", "RAFT", "LOG INDEX");
+            for (Member member : members.members()) {
+                table.row(
+                        member.nodeId(),
+                        member.voter() ? "yes" : "no",
+                        member.grpcAddress(),
+                        member.httpAddress().isEmpty() ? "-" : member.httpAddress(),
+                        member.peerAddress(),
+                        member.raftAddress(),
+                        MembershipChangeRunner.logIndex(member));
+            }
+            return table;
+        }
+
+        private static ObjectNode json(Members members) {
+            ObjectNode json = WriteResultJson.empty();
+            ArrayNode list = json.putArray("members");
+            for (Member member : members.members()) {
+                list.addObject()
+                        .put("id", member.nodeId())
+                        .put("voter", member.voter())
+                        .put("grpc", member.grpcAddress())
+                        .put("http", member.httpAddress())
+                        .put("peer", member.peerAddress())
+                        .put("raft", member.raftAddress())
+                        .put("answers", member.status() != null);
+            }
+            return json;
+        }
+    }
+
+    /** Adds a node as a voting member. */
+    @Command(
+            name = "add",
+            description = {
+                "Add a node to the cluster.",
+                "Start the node with an empty data directory first. The command returns when the node has"
+                        + " caught up and is a voter, and is safe to repeat.",
+                "Waits up to --timeout if it is set, otherwise up to 10m while the cluster has a leader."
+            })
+    public static final class Add extends CliCommand {
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
+        private String node = "";
+
+        @Option(
+                names = "--grpc",
+                required = true,
+                paramLabel = "HOST:PORT",
+                description = "The node's gRPC address for clients.")
+        private String grpc = "";
+
+        @Option(
+                names = "--peer",
+                required = true,
+                paramLabel = "HOST:PORT",
+                description = "The node's address for requests from other nodes.")
+        private String peer = "";
+
+        @Option(names = "--raft", required = true, paramLabel = "HOST:PORT", description = "The node's Raft address.")
+        private String raft = "";
+
+        @Option(
+                names = "--http",
+                paramLabel = "HOST:PORT",
+                description = "The node's HTTP address, if HTTP is enabled.")
+        private String http = "";
+
+        @Override
+        protected void execute() {
+            NewMember member = new NewMember(node, grpc, peer, raft, http);
+            new MembershipChangeRunner(session).run(node, Goal.VOTES, client -> client.addMember(member));
+            session.print(WriteResultJson.empty().put("member", node), "Added " + node + ": it is now a voter.");
+        }
+    }
+
+    /** Removes and re-adds a member that has lost its data directory. */
+    @Command(
+            name = "replace",
+            description = {
+                "Replace a member that has lost its data.",
+                "Start the node with an empty data directory first. The command removes the member and"
+                        + " adds it again with the same addresses. Repeat it if it was interrupted.",
+                "Waits up to --timeout if it is set, otherwise up to 10m while the cluster has a leader."
+            })
+    public static final class Replace extends CliCommand {
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
+        private String node = "";
+
+        @Override
+        protected void execute() {
+            new MembershipChangeRunner(session).run(node, Goal.REPLACED, client -> client.replaceMember(node));
+            session.print(WriteResultJson.empty().put("member", node), "Replaced " + node + ": it is now a voter.");
+        }
+    }
+
+    /** Removes a member permanently. */
+    @Command(
+            name = "remove",
+            description = {
+                "Permanently remove a running or failed member.",
+                "Fails unless a majority of the remaining members responds. A leader transfers its"
+                        + " leadership first. A removed node can rejoin only with an empty data directory."
+            })
+    public static final class Remove extends CliCommand {
+
+        @Parameters(index = "0", paramLabel = "NODE", description = "Node id.")
+        private String node = "";
+
+        @Override
+        protected void execute() {
+            new MembershipChangeRunner(session).run(node, Goal.REMOVED, client -> client.removeMember(node));
+            session.print(WriteResultJson.empty().put("member", node), "Removed " + node + '.');
+        }
+    }
+}

@@ -1,0 +1,219 @@
+package io.serviceregistry.cli.command.common;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.local.LocalCluster;
+import io.serviceregistry.cli.local.LocalClusterFolder;
+import io.serviceregistry.cli.outcome.CliErrorReport;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.ProgressLine;
+import io.serviceregistry.cli.output.Terminal;
+import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.text.ShellQuoting;
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.RegistryClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The state of one {@code registryctl} invocation. Gives commands their global options, terminal, clients and local cluster. */
+public final class CliInvocationContext {
+    private final GlobalOptions options;
+    private final ProcessContext context;
+    private final CredentialsResolver credentialsResolver;
+    private @Nullable RegistryClient client;
+
+    /** Creates a session. The options need not be parsed yet, because they are only read when a command runs. */
+    public CliInvocationContext(GlobalOptions options, ProcessContext context) {
+        this.options = options;
+        this.context = context;
+        this.credentialsResolver = new CredentialsResolver(context, this);
+    }
+
+    public Terminal terminal() {
+        return context.terminal();
+    }
+
+    public CliClock clock() {
+        return context.clock();
+    }
+
+    /** Returns a full command line that the user can copy, including {@code --dir} if that option was given. */
+    public String suggest(String command) {
+        String dir = options.dir() == null ? "" : " --dir " + ShellQuoting.quoteIfNeeded(options.dir());
+        return ShellQuoting.quoteIfNeeded(context.program()) + dir + ' ' + command;
+    }
+
+    /** Returns a progress indicator for an operation that starts now. It prints nothing in JSON mode. */
+    public ProgressLine progress() {
+        return new ProgressLine(terminal(), clock(), isJson());
+    }
+
+    public boolean isJson() {
+        return options.isJson();
+    }
+
+    public GlobalOptions options() {
+        return options;
+    }
+
+    /** Prints the result of a command: the JSON in JSON mode, otherwise the text that {@code printText} prints. */
+    public void print(ObjectNode json, Runnable printText) {
+        if (isJson()) {
+            terminal().print(TerminalEscaper.json(json));
+        } else {
+            printText.run();
+        }
+    }
+
+    /** Prints the result of a command: the JSON in JSON mode, otherwise the line. */
+    public void print(ObjectNode json, String line) {
+        print(json, () -> terminal().print(line));
+    }
+
+    /** Prints a message to standard error, except in JSON mode. */
+    public void noticeUnlessJson(String message) {
+        if (!isJson()) {
+            terminal().notice(message);
+        }
+    }
+
+    /** Prints an error to standard error, as text or JSON, and returns the exit code. */
+    public int fail(CliErrorReport report, Throwable thrown, boolean json) {
+        if (options.isVerbose()) {
+            terminal().printStackTrace(thrown);
+        }
+        terminal().notice(json ? TerminalEscaper.json(report.json()) : report.line());
+        return report.exitCode().number();
+    }
+
+    /** Returns the environment variable {@code USER}, or an empty string if it is not set. */
+    public String userName() {
+        return context.variable("USER").orElse("");
+    }
+
+    /** Returns the user's {@code LC_ALL}, or empty if it is not set. */
+    public Optional<String> locale() {
+        return context.variable("LC_ALL");
+    }
+
+    /** Returns the addresses from {@code --address} or {@code REGISTRY_ADDRESSES}, or empty if neither is set. */
+    public Optional<List<String>> explicitAddresses() {
+        return new NodeAddressResolver(context, this).findExplicit();
+    }
+
+    /** Returns the addresses of all known nodes, including stopped nodes of the local cluster. */
+    public List<String> allAddresses() {
+        return new NodeAddressResolver(context, this).all();
+    }
+
+    /**
+     * Returns the command's client for the nodes given by the options or the environment, or else for the running nodes of the local
+     * cluster. It is created on first use, and closed when the command finishes. Not thread-safe.
+     */
+    public RegistryClient client() {
+        if (client == null) {
+            client = connect(addressesForOneCall());
+        }
+        return client;
+    }
+
+    void closeClient() {
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+    }
+
+    /** Creates a client like {@link #client()}, with the given call deadline instead of {@code --timeout}. */
+    public RegistryClient connectWithDeadline(Duration deadline) {
+        return builder(addressesForOneCall(), credentialsResolver.forDefaultNodes())
+                .callDeadline(deadline)
+                .build();
+    }
+
+    /** Returns the nodes that {@link #client()} uses. */
+    private List<String> addressesForOneCall() {
+        return new NodeAddressResolver(context, this).running();
+    }
+
+    /** Creates a long-lived client, whose address list also includes the nodes that are currently stopped. */
+    public RegistryClient connectLongLived() {
+        return connect(allAddresses());
+    }
+
+    /** Creates a client for addresses that {@link NodeAddressResolver} returned. Any of these nodes may serve a call. */
+    public RegistryClient connect(List<String> addresses) {
+        return builder(addresses, credentialsResolver.forDefaultNodes()).build();
+    }
+
+    /** Creates a client for querying each node individually. One attempt may use the whole timeout, because there is no failover. */
+    public RegistryClient connectToEach(List<String> addresses, CliCredentials credentials) {
+        return builder(addresses, credentials).attemptTimeout(options.timeout()).build();
+    }
+
+    /** Returns the resolver that selects the TLS settings and the token for a set of nodes. */
+    public CredentialsResolver credentialsResolver() {
+        return credentialsResolver;
+    }
+
+    private RegistryClient.Builder builder(List<String> addresses, CliCredentials credentials) {
+        return credentials.applyTo(RegistryClient.builder()
+                .name("registryctl")
+                .addresses(addresses)
+                .callDeadline(options.timeout()));
+    }
+
+    /** Returns the local cluster, running or stopped, or empty if none exists. */
+    public Optional<LocalCluster> findLocalCluster() {
+        return findStateFolder().flatMap(folder -> LocalCluster.find(folder, clock()));
+    }
+
+    /** Returns the local cluster, or fails with an error that explains how to start one. */
+    public LocalCluster localCluster() {
+        return findLocalCluster()
+                .orElseThrow(() -> new CliException(
+                        CliExitCode.NOT_FOUND,
+                        "NO_LOCAL_CLUSTER",
+                        "no local cluster in " + stateFolder().root() + ": start one with '" + suggest("cluster up")
+                                + "', or inspect another cluster with 'cluster status --address HOST:PORT'"));
+    }
+
+    /** Returns the directory of the local cluster, which may not exist yet. */
+    public LocalClusterFolder stateFolder() {
+        return findStateFolder()
+                .orElseThrow(() -> new CliException(
+                        CliExitCode.USAGE,
+                        "NO_FOLDER",
+                        "specify a directory for the local cluster with --dir or REGISTRY_HOME_DIR"));
+    }
+
+    /** Returns the directory of the node's jars. */
+    public Path nodeDistribution() {
+        InstallationPaths installation = context.installation();
+        if (installation == null) {
+            throw new CliException(
+                    CliExitCode.FAILED,
+                    "NO_CHECKOUT",
+                    "cannot locate the node's jars: start this program with bin/registryctl");
+        }
+        return installation.nodeJars();
+    }
+
+    private Optional<LocalClusterFolder> findStateFolder() {
+        return Optional.ofNullable(chosenFolder())
+                .map(folder -> new LocalClusterFolder(context.workingDirectory().resolve(folder)));
+    }
+
+    private @Nullable Path chosenFolder() {
+        if (options.dir() != null) {
+            return options.dir();
+        }
+        InstallationPaths installation = context.installation();
+        return context.variable("REGISTRY_HOME_DIR")
+                .map(Path::of)
+                .orElse(installation == null ? null : installation.localCluster());
+    }
+}

@@ -1,0 +1,116 @@
+package io.serviceregistry.cli.output.json;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
+import io.serviceregistry.cli.cluster.DigestAtIndex;
+import io.serviceregistry.cli.cluster.MemberStatusReport;
+import io.serviceregistry.cli.local.SupervisorState;
+import io.serviceregistry.cli.output.text.AccessControlFormatter;
+import io.serviceregistry.client.NodeStatus;
+import io.serviceregistry.client.StateAgreement;
+import io.serviceregistry.client.TlsStatus;
+import java.util.Locale;
+import java.util.Objects;
+
+/** Formats the status of nodes as JSON for {@code cluster status} and {@code status}. */
+public final class NodeStatusJson {
+    private NodeStatusJson() {}
+
+    /** Returns the output of {@code cluster status}. The state fields of a member that did not respond are null. */
+    public static ObjectNode of(ClusterStatusReport report) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("leader", report.leader().orElse(null));
+        ArrayNode members = json.putArray("members");
+        for (MemberStatusReport member : report.members()) {
+            ObjectNode node = members.addObject();
+            node.put("id", member.id());
+            node.put("role", member.role());
+            node.put("grpc", member.descriptor().grpc());
+            node.put("http", member.descriptor().http());
+            node.put("peer", member.descriptor().peer());
+            node.put("healthy", member.healthy());
+            DigestAtIndex position = member.position();
+            node.put("revision", position == null ? null : position.revision());
+            node.put("digest", position == null ? null : position.digest());
+            SupervisorState restarts = member.descriptor().restarts();
+            node.put("restarts", restarts == null ? null : restarts.count());
+            NodeStatus status = member.status();
+            node.put("agreed_index", status == null ? null : status.agreement().agreedIndex());
+            node.put("differs", status == null ? null : status.agreement().divergence() != null);
+            node.put("feature_level", status == null ? null : status.featureLevel());
+            node.put("supported_feature_level", status == null ? null : status.supportedFeatureLevel());
+            node.set("tls", status == null ? null : tls(status.tls()));
+            node.put("access", status == null ? null : AccessControlFormatter.modeName(status.accessMode()));
+        }
+        return json;
+    }
+
+    /** Returns the entry of one node in the output of {@code status}. */
+    public static ObjectNode of(String address, NodeStatus status) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("address", address);
+        json.put("id", status.header().nodeId());
+        json.put("cluster", status.header().clusterId());
+        json.put("role", status.header().role().name().toLowerCase(Locale.ROOT));
+        json.put(
+                "leader",
+                status.header().leaderId().isEmpty() ? null : status.header().leaderId());
+        json.put("ready", status.ready());
+        json.put("not_ready_reason", status.ready() ? null : status.notReadyReason());
+        json.put("version", status.version());
+        json.put("feature_level", status.featureLevel());
+        json.put("supported_feature_level", status.supportedFeatureLevel());
+        json.put("uptime_millis", status.uptime().toMillis());
+        json.put("term", status.term());
+        json.put("log_index", status.header().logIndex());
+        json.put("commit_index", status.commitIndex());
+        json.put("snapshot_index", status.snapshotIndex());
+        json.put("disk_slow_millis", status.diskSlow().toMillis());
+        json.put("repairing", status.repairing());
+        json.put("revision", status.header().revision());
+        json.put("digest", status.stateDigest());
+        json.put("registry_time_millis", status.header().registryTimeMillis());
+        json.put("services", status.services());
+        json.put("instances", status.instances());
+        json.put("leases", status.leases());
+        ArrayNode held = json.putArray("held_services");
+        status.heldServices().forEach(held::add);
+        StateAgreement agreement = status.agreement();
+        json.put("compared_index", agreement.comparedIndex());
+        json.put("agreed_index", agreement.agreedIndex());
+        ArrayNode notCompared = json.putArray("not_compared");
+        agreement.notCompared().forEach(notCompared::add);
+        StateAgreement.Divergence divergence = agreement.divergence();
+        if (divergence == null) {
+            json.putNull("divergence");
+        } else {
+            json.putObject("divergence")
+                    .put("log_index", divergence.logIndex())
+                    .put("digest", divergence.digest())
+                    .put("majority_digest", divergence.majorityDigest().isEmpty() ? null : divergence.majorityDigest());
+        }
+        json.set("tls", tls(status.tls()));
+        json.put("access", AccessControlFormatter.modeName(status.accessMode()));
+        return json;
+    }
+
+    /** Returns the entry of a node that did not respond, in the output of {@code status}. */
+    public static ObjectNode unreachable(String address, String error) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("address", address)
+                .put("ready", false)
+                .put("error", error);
+    }
+
+    /** Formats the TLS status. The expiry key has no {@code _at_millis} suffix, because that suffix is reserved for registry time. */
+    private static ObjectNode tls(TlsStatus tls) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("mode", tls.mode().name().toLowerCase(Locale.ROOT))
+                .put("certificate_expires_at", Objects.toString(tls.certificateExpiresAt(), null))
+                .put("plaintext_beyond_loopback", tls.plaintextBeyondLoopback());
+    }
+}

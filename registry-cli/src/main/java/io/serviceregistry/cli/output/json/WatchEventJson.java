@@ -1,0 +1,50 @@
+package io.serviceregistry.cli.output.json;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceChanges;
+import io.serviceregistry.client.InstanceEvent;
+import io.serviceregistry.client.WatchedInstances;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Formats the output of {@code watch} as one JSON object per line: {@code {"synced": ...}}, then {@code {"event": ...}}. */
+public final class WatchEventJson {
+    private WatchEventJson() {}
+
+    /** Returns the {@code synced} object, which contains all watched instances. */
+    public static ObjectNode synced(WatchedInstances watched) {
+        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        ObjectNode synced = line.putObject("synced");
+        synced.put("revision", watched.revision());
+        ArrayNode instances = synced.putArray("instances");
+        watched.all().forEach(instance -> instances.add(InstanceJson.of(instance)));
+        return line;
+    }
+
+    /** Returns one {@code event} object per change. */
+    public static List<ObjectNode> changes(InstanceChanges changes) {
+        List<ObjectNode> lines = new ArrayList<>();
+        for (InstanceEvent event : changes.events()) {
+            ObjectNode line = JsonNodeFactory.instance.objectNode();
+            ObjectNode json = line.putObject("event");
+            json.put("kind", event.kind().name());
+            json.put("revision", event.revision());
+            json.put("namespace", event.key().namespace());
+            json.put("service", event.key().service());
+            json.put("instance_id", event.key().instanceId());
+            json.put("reason", event.reason().name());
+            json.put("previous_status", Objects.toString(event.previousStatus(), null));
+            json.put("from_revision", changes.fromRevision());
+            json.put("to_revision", changes.toRevision());
+            json.put("coalesced", changes.coalesced());
+            Instance instance = event.instance();
+            json.set("instance", instance == null ? null : InstanceJson.of(instance));
+            lines.add(line);
+        }
+        return lines;
+    }
+}

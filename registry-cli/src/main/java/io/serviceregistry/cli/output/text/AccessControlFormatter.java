@@ -1,0 +1,138 @@
+package io.serviceregistry.cli.output.text;
+
+import io.serviceregistry.cli.cluster.ClusterStatusReport;
+import io.serviceregistry.cli.cluster.MemberStatusReport;
+import io.serviceregistry.cli.cluster.MissingPermissionsReport;
+import io.serviceregistry.cli.output.ColorMode;
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.TerminalColorRole;
+import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.output.TextTable;
+import io.serviceregistry.client.AccessMode;
+import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.GrantRequest;
+import io.serviceregistry.client.HistoryEntry;
+import io.serviceregistry.client.Identity;
+import io.serviceregistry.client.MissingRight;
+import io.serviceregistry.client.Rule;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Formats grants, identities, access checks and the change history as human-readable text. */
+public final class AccessControlFormatter {
+    private AccessControlFormatter() {}
+
+    /** Returns the name of the access mode: {@code open} or {@code closed}. */
+    public static String modeName(AccessMode mode) {
+        return mode.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns a line with the cluster's access mode, listed per node if the nodes differ, or empty if no node responded. */
+    public static Optional<String> findModes(ClusterStatusReport report) {
+        Map<String, List<String>> nodes = new TreeMap<>();
+        for (MemberStatusReport member : report.members()) {
+            if (member.status() != null) {
+                nodes.computeIfAbsent(modeName(member.status().accessMode()), unused -> new ArrayList<>())
+                        .add(member.id());
+            }
+        }
+        return nodes.entrySet().stream()
+                .map(mode -> mode.getKey() + (nodes.size() == 1 ? "" : " at " + String.join(", ", mode.getValue())))
+                .reduce((one, other) -> one + "; " + other)
+                .map(modes -> "Access: " + modes + '.');
+    }
+
+    /** Returns the message that confirms a grant. */
+    public static String granted(GrantRequest grant) {
+        Duration lifetime = grant.expiresAfter();
+        return "Granted to " + grant.who()
+                + (lifetime == null || lifetime.isZero() ? "" : " for " + HumanDuration.format(lifetime)) + ": "
+                + rules(grant.rules());
+    }
+
+    /** Returns a table with one row per grant. */
+    public static TextTable grants(List<Grant> grants, long registryTimeMillis) {
+        TextTable table = new TextTable("WHO", "RULES", "ENDS", "NOTE");
+        for (Grant grant : grants) {
+            table.row(
+                    grant.who(),
+                    rules(grant.rules()),
+                    StatusOverrideFormatter.expiresIn(grant.expiresAtMillis(), registryTimeMillis),
+                    InstanceFormatter.orDash(grant.note()));
+        }
+        return table;
+    }
+
+    /** Returns the output of {@code whoami}. */
+    public static TextTable identity(Identity identity) {
+        return new TextTable("WHO", "RULES", "ACCESS")
+                .row(
+                        identity.names().isEmpty() ? "anonymous" : String.join(" ", identity.names()),
+                        rules(identity.rules()),
+                        modeName(identity.mode()));
+    }
+
+    /** Returns a table with one row per change. */
+    public static TextTable history(List<HistoryEntry> entries) {
+        TextTable table = new TextTable("WHEN", "REVISION", "INSTANCE", "CHANGE", "BY", "FROM", "DETAIL");
+        for (HistoryEntry entry : entries) {
+            table.row(
+                    entry.at() == null
+                            ? "-"
+                            : entry.at().truncatedTo(ChronoUnit.SECONDS).toString(),
+                    entry.revision(),
+                    entry.instanceId(),
+                    entry.reason().name(),
+                    entry.caller().isEmpty() ? "the registry" : entry.caller(),
+                    InstanceFormatter.orDash(entry.address()),
+                    InstanceFormatter.orDash(entry.detail()));
+        }
+        return table;
+    }
+
+    /** Returns the output of {@code access check}. */
+    public static List<String> check(MissingPermissionsReport report, ColorMode style) {
+        List<MissingRight> missing = report.missing();
+        TextTable table = new TextTable("CALLER", "ADDRESS", "CALL", "MISSING", "CALLS", "LAST", "WHEN CLOSED");
+        for (MissingRight each : missing) {
+            table.row(
+                    each.caller(),
+                    each.address(),
+                    each.call(),
+                    each.missing(),
+                    each.calls(),
+                    HumanDuration.format(each.age()) + " ago",
+                    each.allowedAsAnonymous() ? "allowed as anonymous" : "refused");
+        }
+        List<String> lines = new ArrayList<>(missing.isEmpty() ? List.of() : table.lines(style));
+        report.failedNodes()
+                .forEach((node, error) -> lines.add(node + " did not respond: " + TerminalEscaper.escape(error)));
+        report.incomplete()
+                .forEach(node -> lines.add(node + " saw more callers with missing permissions than it can record."));
+        if (report.older() > 0) {
+            lines.add("Not counted: " + report.older() + " older; --within 1d shows them.");
+        }
+        if (report.isSafeToEnforce()) {
+            lines.add(style.paint(TerminalColorRole.GOOD, "No caller would be rejected")
+                    + ", based on the calls of the last " + HumanDuration.format(report.within()) + '.');
+        } else {
+            lines.add(style.paint(
+                    TerminalColorRole.BAD,
+                    report.wouldRejectCallers()
+                            ? "Some callers would be rejected."
+                            : "The list of callers may be incomplete."));
+        }
+        return lines;
+    }
+
+    private static String rules(List<Rule> rules) {
+        return rules.isEmpty() ? "none" : rules.stream().map(Rule::toString).collect(Collectors.joining(" "));
+    }
+}

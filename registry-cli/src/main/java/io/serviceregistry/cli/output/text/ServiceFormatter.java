@@ -1,0 +1,83 @@
+package io.serviceregistry.cli.output.text;
+
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.TerminalColorRole;
+import io.serviceregistry.cli.output.TextTable;
+import io.serviceregistry.cli.output.TextTable.Cell;
+import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.EmptyReason;
+import io.serviceregistry.client.ServiceInstances;
+import io.serviceregistry.client.ServiceSummary;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Formats the results of {@code discover} and {@code services} as human-readable text. */
+public final class ServiceFormatter {
+    private ServiceFormatter() {}
+
+    /** Returns the footer of an instance list: the revision, the instance counts, the responding node and any warnings. */
+    public static String footer(ServiceInstances found) {
+        StringBuilder line = new StringBuilder();
+        line.append("revision ").append(found.header().revision());
+        line.append(", ").append(found.instances().size()).append(" of ").append(found.total());
+        line.append(found.total() == 1 ? " instance" : " instances");
+        int omitted = found.matching() - found.instances().size();
+        if (omitted > 0) {
+            line.append(" (").append(omitted).append(omitted == 1 ? " more matches)" : " more match)");
+        }
+        line.append(", from ").append(source(found.header()));
+        Duration age = found.header().age();
+        if (age != null && !found.header().isAgeUnknown()) {
+            line.append(", at most ").append(HumanDuration.format(age)).append(" old");
+        }
+        if (found.spilledOver()) {
+            line.append("; SPILLED OVER: too few healthy instances in the zone, so all zones are listed");
+        }
+        if (found.held()) {
+            line.append("; HELD: self-preservation returns expired instances as if healthy, see 'registryctl hold"
+                    + " release'");
+        }
+        return line.toString();
+    }
+
+    /** Returns the id of the responding node, with a warning if the age of its state is unknown. */
+    public static String source(AnswerHeader header) {
+        return header.nodeId() + (header.isAgeUnknown() ? ", of UNKNOWN AGE (restarted without a majority)" : "");
+    }
+
+    /** Returns the message that explains why an instance list is empty. */
+    public static String emptyMessage(ServiceInstances found) {
+        EmptyReason reason = found.emptyReason();
+        if (reason == null) {
+            return "No more instances of " + found.service() + " after the previous page.";
+        }
+        String why = switch (reason) {
+            case NO_SUCH_SERVICE -> "no instance is registered under that name";
+            case ALL_LAPSED -> "every instance's lease has expired";
+            case ALL_DRAINING -> "every live instance is draining or out of service";
+            case FILTERED_OUT -> "there are instances, but none passes the filter; see --all";
+            case UNRECOGNIZED -> "the registry returned a reason that this version of registryctl does not recognize";
+        };
+        return "No instances of " + found.service() + ": " + why + ".";
+    }
+
+    /** Returns a table with one row per service. */
+    public static TextTable services(List<ServiceSummary> services) {
+        TextTable table = new TextTable("SERVICE", "HEALTHY", "TOTAL", "STATUS", "REVISION");
+        for (ServiceSummary service : services) {
+            String counts = service.counts().entrySet().stream()
+                    .map(count -> count.getValue() + " " + count.getKey())
+                    .collect(Collectors.joining(", "));
+            table.row(
+                    service.service(),
+                    new Cell(
+                            Integer.toString(service.healthy()),
+                            service.healthy() == 0 ? TerminalColorRole.BAD : TerminalColorRole.PLAIN),
+                    service.total(),
+                    service.held() ? counts + " (held)" : counts,
+                    service.modifiedRevision());
+        }
+        return table;
+    }
+}

@@ -1,0 +1,37 @@
+package io.serviceregistry.client.balance;
+
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.ServiceSnapshot;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cached result of a balancer's stages, reused for every call until the snapshot or the epoch of a stage changes. Immutable except for
+ * the state of the picker.
+ *
+ * @param snapshot the snapshot from which the result was computed
+ * @param epoch the sum of the stages' epochs at that time; epochs only grow, so the sum changes if any of them does
+ * @param selections the result of each stage
+ * @param candidates the instances that passed the last stage
+ * @param picker the picker over the candidates, or null if there are none
+ */
+record CachedCandidates(
+        ServiceSnapshot snapshot,
+        long epoch,
+        List<Selection> selections,
+        List<Candidate> candidates,
+        @Nullable Picker picker) {
+
+    /** Returns true if this result was computed from the given snapshot and epoch. */
+    boolean isCurrent(ServiceSnapshot current, long currentEpoch) {
+        return snapshot == current && epoch == currentEpoch;
+    }
+
+    /** Returns the candidates that are not in {@code tried}. */
+    List<Candidate> candidatesExcept(Set<InstanceKey> tried) {
+        return candidates.stream()
+                .filter(candidate -> !tried.contains(candidate.instance().key()))
+                .toList();
+    }
+}

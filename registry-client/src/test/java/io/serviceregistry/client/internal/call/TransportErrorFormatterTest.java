@@ -1,0 +1,21 @@
+package io.serviceregistry.client.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Status;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import org.junit.jupiter.api.Test;
+
+class TransportErrorFormatterTest {
+    @Test
+    void describesUnknownHostsAndRefusedConnections() {
+        assertThat(of(new UnknownHostException("registry-1"))).isEqualTo("unknown host");
+        assertThat(of(new ConnectException("Connection refused")))
+                .isEqualTo("Connection refused: nothing is listening at this address");
+    }
+
+    private static String of(Exception cause) {
+        return TransportErrorFormatter.of(Status.UNAVAILABLE.withCause(new IllegalStateException(cause)));
+    }
+}

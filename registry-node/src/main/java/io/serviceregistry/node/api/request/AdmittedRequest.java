@@ -1,0 +1,142 @@
+package io.serviceregistry.node.api.request;
+
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.auth.AuthenticationResult;
+import io.serviceregistry.node.core.access.AccessPolicy;
+import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.permission.CallerIdentity;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.view.CatalogView;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An admitted request: its caller and the permissions that it needs. These are checked against the state that serves the request, so a
+ * ticket cannot become stale. Thread-safe.
+ */
+public final class AdmittedRequest {
+    private record CachedPermissions(AccessPolicy in, Optional<Permissions> rights) {}
+
+    private final ApiCaller caller;
+    private final ApiRequestKind action;
+    private final AuthenticationResult proof;
+    private final List<RequiredPermission> needs;
+    private final AuthServices auth;
+
+    /** Caches the caller's permissions, which a request checks about five times. Unsynchronized: a race only causes a recomputation. */
+    private @Nullable CachedPermissions cached;
+
+    public AdmittedRequest(
+            ApiCaller caller,
+            ApiRequestKind action,
+            AuthenticationResult proof,
+            List<RequiredPermission> needs,
+            AuthServices auth) {
+        this.caller = caller;
+        this.action = action;
+        this.proof = proof;
+        this.needs = needs;
+        this.auth = auth;
+    }
+
+    public ApiCaller caller() {
+        return caller;
+    }
+
+    public ApiRequestKind action() {
+        return action;
+    }
+
+    public AuthenticationResult proof() {
+        return proof;
+    }
+
+    public List<RequiredPermission> needs() {
+        return needs;
+    }
+
+    public CallerIdentity identity() {
+        return proof.identity();
+    }
+
+    /** Returns the caller's permissions in a view, or empty if its credentials are invalid in that view. */
+    @SuppressWarnings("ReferenceEquality") // comparing all grants would cost more than the cache saves
+    public Optional<Permissions> findPermissions(CatalogView view) {
+        CachedPermissions found = cached;
+        if (found == null || found.in() != view.image().access()) {
+            AccessPolicy access = auth.effectiveAccess(view);
+            found = new CachedPermissions(
+                    view.image().access(),
+                    access.enforced() && proof.credentialError().isPresent()
+                            ? Optional.empty()
+                            : access.permissionsOf(identity()));
+            cached = found;
+        }
+        return found.rights();
+    }
+
+    public boolean isAllowedBy(CatalogView view) {
+        return findPermissions(view)
+                .filter(rights -> firstMissing(rights) == null)
+                .isPresent();
+    }
+
+    /**
+     * Returns the caller's permissions in a view.
+     *
+     * @throws AuthorizationException if they do not allow the request
+     */
+    public Permissions require(CatalogView view) {
+        Permissions rights = findPermissions(view).orElseThrow(this::authenticationError);
+        RequiredPermission firstMissing = firstMissing(rights);
+        if (firstMissing != null) {
+            throw proof.credentialError().isPresent()
+                    ? authenticationError()
+                    : AuthorizationException.missingPermission(identity(), firstMissing.toString());
+        }
+        return rights;
+    }
+
+    /** Returns true if missing permissions are tracked. Without an operators file or any grant, no caller could request the report. */
+    public boolean tracksPermissions(CatalogView view) {
+        return auth.operators().isConfigured() || view.image().access().revision() != 0;
+    }
+
+    /** Records those required permissions that the caller would lack with access control enforced and no grant for anonymous callers. */
+    public void trackMissing(CatalogView view, Collection<RequiredPermission> required) {
+        if (!tracksPermissions(view)) {
+            return;
+        }
+        Optional<Permissions> own = findPermissions(view)
+                .filter(any -> proof.credentialError().isEmpty())
+                .map(Permissions::withoutAnonymous);
+        for (RequiredPermission need : required) {
+            if (!need.alwaysEnforced() && (own.isEmpty() || !own.get().allows(need))) {
+                auth.missingPermissions().track(proof, action.label(), need);
+            }
+        }
+    }
+
+    private @Nullable RequiredPermission firstMissing(Permissions rights) {
+        for (RequiredPermission need : needs) {
+            if (!rights.allows(need)) {
+                return need;
+            }
+        }
+        return null;
+    }
+
+    private RuntimeException authenticationError() {
+        AuthenticationResult.CredentialError flaw = proof.credentialError().orElse(null);
+        if (flaw == null) {
+            return AuthorizationException.invalidToken(identity());
+        }
+        return flaw.retryable()
+                ? new NotServingException(NotServingException.Reason.CANNOT_TELL, flaw.reason())
+                : AuthorizationException.unauthenticated(identity(), flaw.reason());
+    }
+}

@@ -1,0 +1,163 @@
+package io.serviceregistry.node.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.serviceregistry.node.config.YamlDocument.Conversion;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.section.ConfigKeys;
+import io.serviceregistry.node.config.section.TypedConfigReader;
+import io.serviceregistry.node.config.value.ConfigException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of a YAML file, overridden key by key by environment variables.
+ *
+ * <p>An unknown or duplicate key in the file is an error. Other programs share the environment, so an unknown variable is ignored unless
+ * it looks like a typing error. An empty value counts as unset.
+ */
+final class MergedConfigValues {
+    private final Map<String, String> environment;
+    private final YamlDocument document;
+    private final Map<String, JsonNode> values = new LinkedHashMap<>();
+    private final Set<String> overridden = new HashSet<>();
+    private @Nullable List<ClusterMember> members;
+
+    /**
+     * Reads the YAML text and the environment. Scalars at the paths in {@code convert} get their YAML 1.1 value instead of the literal
+     * text.
+     */
+    MergedConfigValues(String yaml, Map<String, String> environment, Set<String> convert) {
+        this.environment = environment;
+        document = YamlDocument.parse(yaml, convert);
+        readFile(document.root());
+        readEnvironment();
+    }
+
+    static ConfigException unknownKey(String key, Iterable<String> known) {
+        String hint = ConfigKeys.nearest(key, known)
+                .map(nearest -> " (did you mean " + nearest + "?)")
+                .orElse("");
+        return new ConfigException(key, ConfigException.redacted(firstWord(key)) + ": no such key" + hint);
+    }
+
+    /** Strips a value from a key. YAML parses both as one key if there is no space after the colon, or if the line is {@code KEY=value}. */
+    private static String firstWord(String key) {
+        return key.replaceFirst("(?s)([:=]).+", "$1...");
+    }
+
+    TypedConfigReader values() {
+        return new TypedConfigReader(values);
+    }
+
+    List<ClusterMember> members() {
+        if (members == null) {
+            throw TypedConfigReader.missing(ConfigKeys.MEMBERS);
+        }
+        return members;
+    }
+
+    Map<String, Conversion> conversions() {
+        return inEffect(document.conversions());
+    }
+
+    Map<String, String> tags() {
+        return inEffect(document.tags());
+    }
+
+    /** Adds the name of the environment variable to the error if the invalid value comes from the environment. */
+    ConfigException withVariable(ConfigException e) {
+        String path = e.key().orElse("");
+        String variable = ConfigKeys.envVariable(keyOf(path));
+        return environment.getOrDefault(variable, "").isBlank()
+                ? e
+                : new ConfigException(path, e.getMessage() + ", from " + variable);
+    }
+
+    private <T> Map<String, T> inEffect(Map<String, T> byPath) {
+        Map<String, T> left = new LinkedHashMap<>(byPath);
+        left.keySet().removeIf(path -> overridden.contains(keyOf(path)));
+        return left;
+    }
+
+    private static String keyOf(String path) {
+        int index = path.indexOf('[');
+        return index < 0 ? path : path.substring(0, index);
+    }
+
+    private void readFile(JsonNode root) {
+        if (root.isMissingNode()) {
+            return;
+        }
+        if (!root.isObject()) {
+            throw new ConfigException("the file", root, "sections such as cluster and node");
+        }
+        root.properties().forEach(section -> readSection(section.getKey(), section.getValue()));
+    }
+
+    private void readSection(String name, JsonNode section) {
+        if (!ConfigKeys.sections().contains(name)) {
+            throw unknownKey(name, ConfigKeys.sections());
+        }
+        if (section.isNull()) {
+            return; // all keys of the section are commented out
+        }
+        if (!section.isObject()) {
+            throw new ConfigException(name, section, "a section with keys of its own");
+        }
+        section.properties().forEach(field -> readKey(name + "." + field.getKey(), field.getValue()));
+    }
+
+    private void readKey(String key, JsonNode value) {
+        if (!ConfigKeys.DEFAULTS.containsKey(key)) {
+            throw unknownKey(key, ConfigKeys.DEFAULTS.keySet());
+        }
+        if (value.isNull()) {
+            return;
+        }
+        if (key.equals(ConfigKeys.MEMBERS)) {
+            members = MemberListParser.fromFile(value);
+        } else {
+            values.put(key, value);
+        }
+    }
+
+    private void readEnvironment() {
+        Map<String, String> keys = new HashMap<>();
+        ConfigKeys.DEFAULTS.keySet().forEach(key -> keys.put(ConfigKeys.envVariable(key), key));
+        environment.forEach((variable, value) -> {
+            String key = keys.get(variable);
+            if (key != null) {
+                override(key, value);
+            } else if (variable.startsWith("REGISTRY_")) {
+                ConfigKeys.nearest(variable, keys.keySet())
+                        .filter(nearest -> ConfigKeys.editDistance(variable, nearest) <= 2)
+                        .ifPresent(nearest -> {
+                            throw new ConfigException(
+                                    null, variable + ": no such variable (did you mean " + nearest + "?)");
+                        });
+            }
+        });
+    }
+
+    private void override(String key, String value) {
+        if (value.isBlank() && !key.equals(ConfigKeys.BIND_HOST)) {
+            return; // an empty variable counts as unset
+        }
+        overridden.add(key);
+        if (key.equals(ConfigKeys.MEMBERS)) {
+            try {
+                members = MemberListParser.fromVariable(value);
+            } catch (ConfigException e) {
+                throw withVariable(e);
+            }
+        } else {
+            values.put(key, TextNode.valueOf(value));
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.serviceregistry.node.config.section;
+
+import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.ServerUrl;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The settings of the web UI.
+ *
+ * @param origins the additional origins whose pages may send writes, such as that of a load balancer, formatted like an {@code Origin}
+ *     header: in lower case and without a default port
+ */
+public record WebUiConfig(List<String> origins) {
+    public static final String ORIGINS = "ui.origins";
+    public static final WebUiConfig DEFAULT = new WebUiConfig(List.of());
+
+    public WebUiConfig {
+        origins = origins.stream().map(WebUiConfig::normalize).toList();
+    }
+
+    private static String normalize(String text) {
+        ServerUrl url;
+        try {
+            url = ServerUrl.parse(ORIGINS, text);
+        } catch (ConfigException e) {
+            throw invalid(text);
+        }
+        if (!url.path().isEmpty() || text.contains("@")) {
+            throw invalid(text);
+        }
+        return url.toString().toLowerCase(Locale.ROOT).replaceFirst(url.https() ? ":443$" : ":80$", "");
+    }
+
+    private static ConfigException invalid(String text) {
+        return new ConfigException(
+                ORIGINS,
+                text.contains("@") ? "a URL with credentials" : text,
+                "http[s]://host[:port] without a path or wildcard, such as https://registry.example.com");
+    }
+}

@@ -1,0 +1,106 @@
+package io.serviceregistry.node.core.catalog.state;
+
+import io.serviceregistry.node.core.catalog.ChangeHistoryRecord;
+import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.permission.CallerIdentity;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * A bounded history of instance changes and their callers, which evicts the oldest records first. Each service also has its own limit, so
+ * that a flapping service cannot evict the history of the others. Changing a limit requires a new feature level.
+ */
+final class ChangeHistoryTable {
+    static final int MAX_RECORDS = 50_000;
+    static final int MAX_PER_SERVICE = 5_000;
+
+    /** Maximum total number of characters in the history. Only records with long names reach it before the other limits. */
+    static final int MAX_CHARACTERS = 8 << 20;
+
+    private static final int RECORD = 15;
+
+    private final FingerprintedMap<Long, ChangeHistoryRecord> records;
+
+    // The fields below are derived from the history records.
+    private final Map<ServiceKey, Deque<ChangeHistoryRecord>> byService = new TreeMap<>();
+    private long characters;
+    private long lastNumber;
+
+    ChangeHistoryTable(TreePMap<Long, ChangeHistoryRecord> records) {
+        this.records = new FingerprintedMap<>(RECORD, records);
+        records.values().forEach(this::index);
+    }
+
+    /** Appends the changes of one command to the history. {@code caller} is null if a node issued the command. */
+    void append(List<InstanceChange> changes, long revision, @Nullable CallerIdentity caller, long wallMillis) {
+        String callerName = caller == null ? "" : caller.toString();
+        String address = caller == null ? "" : caller.address();
+        for (InstanceChange change : changes) {
+            append(new ChangeHistoryRecord(
+                    lastNumber + 1,
+                    revision,
+                    wallMillis,
+                    change.key(),
+                    change.reason(),
+                    callerName,
+                    address,
+                    ChangeDescriptionBuilder.of(change)));
+        }
+    }
+
+    private void append(ChangeHistoryRecord entry) {
+        records.put(entry.number(), entry);
+        if (index(entry) > MAX_PER_SERVICE) {
+            evictOldest(entry.key().service());
+        }
+        while (records.size() > MAX_RECORDS || (characters > MAX_CHARACTERS && records.size() > 1)) {
+            evictOldest(records.map().firstEntry().getValue().key().service());
+        }
+    }
+
+    /** Adds a record to the derived fields, and returns the number of records of its service. */
+    private int index(ChangeHistoryRecord entry) {
+        Deque<ChangeHistoryRecord> ofService =
+                byService.computeIfAbsent(entry.key().service(), service -> new ArrayDeque<>(1));
+        ofService.add(entry);
+        characters += characters(entry);
+        lastNumber = entry.number();
+        return ofService.size();
+    }
+
+    private void evictOldest(ServiceKey service) {
+        Deque<ChangeHistoryRecord> ofService = Objects.requireNonNull(byService.get(service));
+        ChangeHistoryRecord oldest = ofService.remove();
+        records.remove(oldest.number());
+        characters -= characters(oldest);
+        if (ofService.isEmpty()) {
+            byService.remove(service);
+        }
+    }
+
+    private static int characters(ChangeHistoryRecord entry) {
+        ServiceKey service = entry.key().service();
+        return service.namespace().length()
+                + service.service().length()
+                + entry.key().instanceId().length()
+                + entry.caller().length()
+                + entry.address().length()
+                + entry.detail().length();
+    }
+
+    TreePMap<Long, ChangeHistoryRecord> records() {
+        return records.map();
+    }
+
+    long sum() {
+        return records.sum();
+    }
+}

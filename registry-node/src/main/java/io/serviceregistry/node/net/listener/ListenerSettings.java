@@ -1,0 +1,146 @@
+package io.serviceregistry.node.net.listener;
+
+import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
+import io.serviceregistry.node.config.section.CompatApiConfig;
+import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.net.limits.ConnectionQuota;
+import io.serviceregistry.node.net.limits.PortQuotas;
+import io.serviceregistry.node.net.tls.NodeTls;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of one listening port: its bind address, TLS, connection quota and trusted proxies.
+ *
+ * @param key the configuration key of the address, for error messages if it cannot be bound
+ */
+public record ListenerSettings(
+        String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota, TrustedProxies proxies) {
+    /** Creates a listener that trusts no proxy. */
+    public ListenerSettings(String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota) {
+        this(key, address, tls, quota, TrustedProxies.NONE);
+    }
+
+    /** Returns the listener of the gRPC port for clients. */
+    public static ListenerSettings forClients(NodeConfig config, NodeTls tls, PortQuotas quotas) {
+        return of(config, tls, quotas.clients(), "grpc", config.self().grpc());
+    }
+
+    /** Returns the listener of the HTTP port, or empty if the node has no HTTP address. */
+    public static Optional<ListenerSettings> forHttp(NodeConfig config, NodeTls tls, PortQuotas quotas) {
+        return config.self().http().map(http -> of(config, tls, quotas.clients(), "http", http));
+    }
+
+    /** Returns the listener of a protocol that has a dedicated port. It binds to the same host as the node's other client ports. */
+    public static ListenerSettings forProtocol(
+            NodeConfig config, CompatApiConfig protocol, NodeTls tls, PortQuotas quotas) {
+        HostPort bound = config.bind(config.self().http().orElse(config.self().grpc()));
+        return new ListenerSettings(
+                protocol.portKey(),
+                new InetSocketAddress(bound.host(), protocol.port()),
+                tls,
+                quotas.clients(),
+                config.proxies());
+    }
+
+    /** Returns the listener of the peer port, which other nodes connect to. */
+    public static ListenerSettings forPeers(NodeConfig config, NodeTls tls, PortQuotas quotas) {
+        return of(config, tls, quotas.peer(), "peer", config.self().peer());
+    }
+
+    /** Returns the listeners of all TCP ports of a node. */
+    public static List<ListenerSettings> all(NodeConfig config, NodeTls tls, PortQuotas quotas) {
+        List<ListenerSettings> all = new ArrayList<>();
+        all.add(forPeers(config, tls, quotas));
+        all.add(forClients(config, tls, quotas));
+        forHttp(config, tls, quotas).ifPresent(all::add);
+        for (CompatApiConfig protocol : List.of(
+                config.consul().protocol(),
+                config.eureka().protocol(),
+                config.dns().protocol())) {
+            if (protocol.enabled() && protocol.hasOwnPort()) {
+                all.add(forProtocol(config, protocol, tls, quotas));
+            }
+        }
+        all.add(of(config, tls, quotas.raft(), "raft", config.self().raft()));
+        return all;
+    }
+
+    private static ListenerSettings of(
+            NodeConfig config, NodeTls tls, ConnectionQuota quota, String name, HostPort advertised) {
+        int index = config.cluster().members().stream()
+                .map(ClusterMember::id)
+                .toList()
+                .indexOf(config.node().id());
+        HostPort bound = config.bind(advertised);
+        return new ListenerSettings(
+                "cluster.members[" + index + "]." + name,
+                new InetSocketAddress(bound.host(), bound.port()),
+                tls,
+                quota,
+                config.proxies());
+    }
+
+    /** An action that starts a server. */
+    public interface ServerStarter {
+        /** Starts the server, and returns once it is listening. */
+        void run() throws IOException;
+    }
+
+    /**
+     * Starts a server on this address, and translates bind failures.
+     *
+     * @throws PortInUseException if another process listens on the address
+     * @throws IOException if binding fails for another reason; the message includes the configuration key and address
+     */
+    public void listen(ServerStarter server) throws PortInUseException, IOException {
+        try {
+            server.run();
+        } catch (IOException e) {
+            if (isInUse(e)) {
+                throw new PortInUseException(key, address, e);
+            }
+            throw new IOException(
+                    key + ": " + address + " (expected: an address of this machine): " + rootMessage(e), e);
+        }
+    }
+
+    /**
+     * Checks that the address can be bound, and otherwise throws as {@link #listen} would. Accepts no connection, and does not reserve the
+     * port.
+     */
+    public void requireFree() throws PortInUseException, IOException {
+        listen(() -> {
+            try (Socket probe = new Socket(Proxy.NO_PROXY)) {
+                probe.setReuseAddress(true); // as the servers do, to ignore connections of the previous process
+                probe.bind(address);
+            }
+        });
+    }
+
+    private static boolean isInUse(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof BindException
+                    && String.valueOf(cause.getMessage()).contains("in use")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String rootMessage(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return String.valueOf(cause.getMessage());
+    }
+}

@@ -1,0 +1,57 @@
+package io.serviceregistry.node.protocol.common;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.serviceregistry.node.api.validation.InstanceSanitizer;
+import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import java.util.Optional;
+
+/**
+ * The fields that other protocols read from the origin document of an instance that was registered through the Consul API.
+ *
+ * @param nodeAddress the address of the instance's Consul node; may be empty
+ * @param guest true if the registrant lacked the permission for the node's name
+ * @param passing the registered Consul weight while all checks pass
+ * @param warning the registered Consul weight while a check is in the warning state
+ */
+public record ConsulOriginFields(String nodeAddress, boolean guest, int passing, int warning) {
+
+    /** The origin protocol of instances that were registered through the Consul API. */
+    public static final String PROTOCOL = "consul";
+
+    private static final JsonMapper JSON = new JsonMapper();
+
+    /** Returns the Consul fields of an instance, or empty if it was registered through another protocol. */
+    public static Optional<ConsulOriginFields> of(InstanceSpec spec) {
+        if (!spec.origin().protocol().equals(PROTOCOL)) {
+            return Optional.empty();
+        }
+        try {
+            JsonNode json = JSON.readTree(spec.origin().document());
+            return Optional.of(new ConsulOriginFields(
+                    json.at("/node/address").asText(),
+                    json.at("/node/guest").asBoolean(),
+                    json.at("/service/passing").asInt(),
+                    json.at("/service/warning").asInt()));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("invalid Consul origin document of " + spec.key(), e);
+        }
+    }
+
+    /**
+     * Returns the weight of an instance in registry units. While a check is in the warning state, the weight is scaled by the registered
+     * ratio of Consul's {@code Warning} to {@code Passing} weight, and may be 0.
+     */
+    public static int effectiveWeight(InstanceSpec spec) {
+        boolean warns = spec.checks().stream().anyMatch(check -> check.status() == CheckStatus.WARNING);
+        ConsulOriginFields given = warns ? of(spec).orElse(null) : null;
+        if (given == null) {
+            return spec.weight();
+        }
+        return given.warning == 0
+                ? 0
+                : Math.toIntExact(InstanceSanitizer.weight((long) spec.weight() * given.warning / given.passing));
+    }
+}

@@ -1,0 +1,42 @@
+package io.serviceregistry.node.protocol.http;
+
+import com.linecorp.armeria.common.FlagsProvider;
+import com.linecorp.armeria.common.metric.NoopMeterRegistry;
+import io.micrometer.core.instrument.MeterRegistry;
+
+/** Global settings for Armeria, which loads this class through {@code ServiceLoader}. */
+public final class ArmeriaFlags implements FlagsProvider {
+
+    @Override
+    public int priority() {
+        return 10;
+    }
+
+    /** The build enforces a single Netty version. Armeria also compares build stamps, which causes false warnings. */
+    @Override
+    public Boolean warnNettyVersions() {
+        return false;
+    }
+
+    /** Paths contain instance ids, so most requests would miss these caches, and each miss starts an eviction on another thread. */
+    @Override
+    public String routeCacheSpec() {
+        return "off";
+    }
+
+    @Override
+    public String routeDecoratorCacheSpec() {
+        return "off";
+    }
+
+    @Override
+    public String parsedPathCacheSpec() {
+        return "off";
+    }
+
+    /** Disables Armeria's own metrics. The node records HTTP metrics itself, under its own names. */
+    @Override
+    public MeterRegistry meterRegistry() {
+        return NoopMeterRegistry.get();
+    }
+}

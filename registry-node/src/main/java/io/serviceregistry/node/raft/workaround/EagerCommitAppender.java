@@ -1,0 +1,77 @@
+package io.serviceregistry.node.raft.workaround;
+
+import io.serviceregistry.node.time.Clock;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A log appender that sends a new commit index to its follower immediately, instead of with the next entry or heartbeat.
+ *
+ * <p>The appender of Ratis 3.3.0 wakes up for every new commit index, but without an entry to send it builds no message until the next
+ * heartbeat is due ({@code LogAppenderBase.newAppendEntriesRequest}), half the minimum election timeout later. On an idle cluster, that
+ * would delay the follower's apply of the last write, and every linearizable read on it.
+ *
+ * <p>The message is an ordinary heartbeat. It is sent once per commit index, when the follower is known to have the entries: heartbeats use
+ * a separate stream, and one that overtook the entries would have no effect. The next heartbeat makes up for a lost one.
+ *
+ * <p>While entries are in flight, a heartbeat has no previous log position and so conveys no commit index
+ * ({@code LogAppenderBase.newAppendEntriesRequest}, {@code ServerImplUtils.effectiveCommitIndex}). Later entries convey it, or a heartbeat
+ * once all are acknowledged. Ratis still sends a heartbeat for each new entry while its window is full; this class sends only those that
+ * are due.
+ *
+ * <p>Confined to the appender's thread, except that any thread may call {@link #getWaitTimeMs}.
+ */
+final class EagerCommitAppender extends CatchUpAppender {
+    /**
+     * Poll interval while the follower lacks the commit index. Ratis does not wake an appender when its follower catches up with an index
+     * that other followers have already committed.
+     */
+    private static final long POLL_MILLIS = 2;
+
+    private volatile long announced = -1;
+
+    EagerCommitAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, Clock clock) {
+        super(server, leaderState, follower, clock);
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+            throws RaftLogIOException {
+        if (heartbeat && hasPendingDataRequests() && getHeartbeatWaitTimeMs() > 0) {
+            return null;
+        }
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || shouldAnnounceCommit());
+        if (request == null) {
+            return null;
+        }
+        AppendEntriesRequestProto limited = CommitIndexGuard.limit(request);
+        announced = Math.max(announced, limited.getLeaderCommit());
+        return limited;
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+        long wait = super.getWaitTimeMs();
+        return isBehind() && !hasPendingDataRequests() && isResponsive() ? Math.min(wait, POLL_MILLIS) : wait;
+    }
+
+    private boolean shouldAnnounceCommit() {
+        return isBehind()
+                && !hasPendingDataRequests()
+                && !hasAppendEntries()
+                && getFollower().getMatchIndex() >= committed();
+    }
+
+    private boolean isBehind() {
+        long committed = committed();
+        return committed > announced && committed > getFollower().getCommitIndex();
+    }
+
+    private long committed() {
+        return getRaftLog().getLastCommittedIndex();
+    }
+}

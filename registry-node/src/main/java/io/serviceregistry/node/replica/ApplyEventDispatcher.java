@@ -1,0 +1,51 @@
+package io.serviceregistry.node.replica;
+
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.replication.ApplyListener;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes the events of the apply thread on: catalog changes to the change feed, and leader changes to the write path and the log. */
+final class ApplyEventDispatcher implements ApplyListener {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ApplyEventDispatcher.class);
+
+    private final ChangeFeed feed;
+    private final Executor logging;
+    private volatile Runnable onLeadership = () -> {};
+
+    ApplyEventDispatcher(ChangeFeed feed, Executor logging) {
+        this.feed = feed;
+        this.logging = logging;
+    }
+
+    /** Sets the callback that wakes writes that wait for a leader. It must not block. */
+    void onLeadership(Runnable wake) {
+        onLeadership = wake;
+    }
+
+    @Override
+    public void onChanges(List<ChangeSet> changes) {
+        feed.publish(changes);
+    }
+
+    @Override
+    public void onRestore(CatalogView view) {
+        feed.reset();
+    }
+
+    @Override
+    public void onLeaderChange(String leaderId) {
+        onLeadership.run();
+        logging.execute(() -> LOG.info(leaderId.isEmpty() ? "No leader is known" : "The leader is {}", leaderId));
+    }
+
+    @Override
+    public void onLeaderReady() {
+        onLeadership.run();
+    }
+}
