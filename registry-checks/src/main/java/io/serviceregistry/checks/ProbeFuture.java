@@ -9,7 +9,6 @@ public final class ProbeFuture extends CompletableFuture<ProbeResult> {
     private volatile String progressText = "";
     private volatile @Nullable ProbeResult atTimeout;
 
-    /** Replaces the progress message. */
     public void setProgress(String progress) {
         progressText = progress;
     }

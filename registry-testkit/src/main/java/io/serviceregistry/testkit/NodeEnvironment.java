@@ -4,10 +4,8 @@ import java.util.List;
 
 /** The environment in which the nodes of a cluster run on this machine, such as one network namespace for each. */
 public interface NodeEnvironment {
-    /** All nodes on 127.0.0.1. */
     NodeEnvironment LOOPBACK = nodeId -> "127.0.0.1";
 
-    /** All nodes on the IPv6 loopback address. */
     NodeEnvironment IPV6_LOOPBACK = nodeId -> "[::1]";
 
     /** Returns the host at which clients and other nodes reach a node. */

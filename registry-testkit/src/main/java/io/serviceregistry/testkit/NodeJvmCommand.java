@@ -53,12 +53,10 @@ public record NodeJvmCommand(Path javaHome, String classPath, String mainClass, 
         return withFlags(LOCAL_FLAGS).plusFlags(FEW_PROCESSORS ? List.of("-XX:TieredStopAtLevel=1") : List.of());
     }
 
-    /** Returns a copy with the flags replaced. */
     public NodeJvmCommand withFlags(List<String> newFlags) {
         return new NodeJvmCommand(javaHome, classPath, mainClass, newFlags);
     }
 
-    /** Returns a copy with the flags appended. */
     public NodeJvmCommand plusFlags(List<String> more) {
         List<String> all = new ArrayList<>(flags);
         all.addAll(more);

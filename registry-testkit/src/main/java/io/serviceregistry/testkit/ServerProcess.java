@@ -82,7 +82,6 @@ public final class ServerProcess implements AutoCloseable {
         });
     }
 
-    /** Returns the exit code, or empty if the process is alive. */
     public OptionalInt exitCode() {
         return process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
     }

@@ -8,12 +8,10 @@ import java.io.UncheckedIOException;
  * UncheckedIOException}, and an interrupt an {@link IllegalStateException}.
  */
 public final class Unchecked {
-    /** Blocking code with a result. */
     public interface Query<T> {
         T get() throws IOException, InterruptedException;
     }
 
-    /** Blocking code without a result. */
     public interface Action {
         void run() throws IOException, InterruptedException;
     }

@@ -50,7 +50,6 @@ public abstract class BenchmarkCommand implements Callable<Integer> {
         return RunEnvironment.ofMachine(checkout, runDirectory());
     }
 
-    /** Returns the node of the checkout with a fixed heap of 1 GiB. */
     protected final NodeJvmCommand nodeWithFixedHeap() {
         return node.withFlags(List.of("-Xms1g", "-Xmx1g", "-XX:+UseG1GC"));
     }

@@ -17,7 +17,6 @@ public final class LoadDurationOptions {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command = CommandSpec.create();
 
-    /** Creates the options with a command's defaults. */
     public LoadDurationOptions(double warmUp, double seconds) {
         this.warmUp = warmUp;
         this.seconds = seconds;

@@ -18,7 +18,6 @@ public final class WorkloadOptions {
     @Option(names = "--seed", description = "Random seed.")
     private long seed = 1;
 
-    /** Creates the options with a command's default number of callers. */
     public WorkloadOptions(int callers) {
         this.callers = callers;
     }

@@ -131,7 +131,6 @@ public final class AutoRenewedInstances implements AutoCloseable {
                                 + ", although its client renews it")));
     }
 
-    /** Returns true if every watch is connected to a node and in sync. */
     public boolean allWatchesConnected() {
         return watches.stream().allMatch(watch -> watch.state() instanceof WatchState.Following);
     }

@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 public final class DirectoryDeleter {
     private DirectoryDeleter() {}
 
-    /** Deletes a directory and all its contents. */
     public static void delete(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -14,9 +14,7 @@ import java.util.List;
  */
 public record RaftRoleSnapshot(List<Node> nodes) {
 
-    /** A node's id, its client address, and whether it is the leader. */
     public record Node(String id, String address, boolean isLeader) {
-        /** Returns "leader" or "follower". */
         public String role() {
             return isLeader ? "leader" : "follower";
         }

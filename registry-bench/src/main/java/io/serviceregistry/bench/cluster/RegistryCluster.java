@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A cluster of node processes for benchmarks and robustness tests, with optional TLS and access control. Not thread-safe. */
 public final class RegistryCluster extends NodeProcesses {
-    /** The default cluster id. */
     public static final String ID = "bench";
 
     private final String clusterId;
@@ -43,7 +42,6 @@ public final class RegistryCluster extends NodeProcesses {
         withSettings(id -> settings);
     }
 
-    /** Configures all nodes to require TLS. */
     public RegistryCluster withTls(Duration connectionAge) {
         ClusterCertificates files = new ClusterCertificates(directory().resolve("tls"));
         ids().forEach(id -> files.add(clusterId, id, member(id).host()));
@@ -69,7 +67,6 @@ public final class RegistryCluster extends NodeProcesses {
         return this;
     }
 
-    /** Enables DNS on one node. */
     public RegistryCluster withDns(String node, int port) {
         withSettings(id -> id.equals(node) ? "dns:\n  enabled: true\n  port: " + port + '\n' : "");
         return this;
@@ -90,7 +87,6 @@ public final class RegistryCluster extends NodeProcesses {
         authorizeLoad();
     }
 
-    /** Returns a runner of diagnostic commands for the current process of a node. */
     public Jcmd jcmd(String id) {
         return new Jcmd(javaHome, process(id).pid());
     }
@@ -105,7 +101,6 @@ public final class RegistryCluster extends NodeProcesses {
         return ServerReadinessPoller.untilReady(address(id), operator);
     }
 
-    /** Returns the certificates, or empty if TLS is off. */
     public Optional<ClusterCertificates> certificates() {
         return Optional.ofNullable(certificates);
     }
@@ -125,7 +120,6 @@ public final class RegistryCluster extends NodeProcesses {
         return credentials().clientBuilder().addresses(addresses());
     }
 
-    /** Grants the load generator its permissions if access control is enabled. */
     public void authorizeLoad() {
         if (!operator.token().isEmpty()) {
             authorize(load);

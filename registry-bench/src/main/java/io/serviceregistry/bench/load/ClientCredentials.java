@@ -41,12 +41,10 @@ public record ClientCredentials(Optional<Path> roots, String token) {
         return token;
     }
 
-    /** Returns a copy with a different token. */
     public ClientCredentials withToken(String newToken) {
         return new ClientCredentials(roots, newToken);
     }
 
-    /** Returns a {@code RegistryClient} builder that is configured with these credentials. */
     public RegistryClient.Builder clientBuilder() {
         RegistryClient.Builder clientBuilder = RegistryClient.builder();
         roots.map(ClientTls::trusting).ifPresent(clientBuilder::tls);

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 public final class DaemonThreadFactories {
     private DaemonThreadFactories() {}
 
-    /** Returns a factory of daemon threads with the given name. */
     public static ThreadFactory named(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
@@ -28,7 +27,6 @@ public final class DaemonThreadFactories {
                 task, runnable -> named(name).newThread(runnable).start());
     }
 
-    /** Returns a scheduler with one daemon thread. */
     public static ScheduledExecutorService timer(String name) {
         return Executors.newSingleThreadScheduledExecutor(named(name));
     }

@@ -30,7 +30,6 @@ public final class GrpcChannels implements AutoCloseable {
         this(addresses, ClientCredentials.NONE, perNode);
     }
 
-    /** Creates channels that use the given credentials. */
     public GrpcChannels(List<String> addresses, ClientCredentials credentials, int perNode) {
         for (int i = 0; i < perNode; i++) {
             for (String address : addresses) {

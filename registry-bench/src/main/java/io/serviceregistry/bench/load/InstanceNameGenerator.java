@@ -4,7 +4,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Generates the names of instances, ten for each service. Thread-safe. */
 public final class InstanceNameGenerator {
-    /** Number of generated instances per service. */
     public static final int PER_SERVICE = 10;
 
     private final String prefix;
@@ -44,7 +43,6 @@ public final class InstanceNameGenerator {
         return prefix + "-" + number;
     }
 
-    /** Returns the number of names generated so far. */
     public long count() {
         return next.get();
     }

@@ -20,7 +20,6 @@ public record LoadPhases(Duration warmUp, Duration measure) {
         return new LoadPhases(duration(warmUp), duration(measure));
     }
 
-    /** Returns the duration of the warm-up plus the measurement. */
     public Duration total() {
         return warmUp.plus(measure);
     }

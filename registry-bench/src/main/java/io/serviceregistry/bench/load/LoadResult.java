@@ -31,12 +31,10 @@ public record LoadResult(
         return latencyNanos.getValueAtPercentile(percentile) / NANOS_PER_MILLI;
     }
 
-    /** Returns the maximum latency in milliseconds. */
     public double maxMillis() {
         return latencyNanos.getMaxValue() / NANOS_PER_MILLI;
     }
 
-    /** Returns the total number of failed calls. */
     public long failures() {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }

@@ -34,7 +34,6 @@ public final class UnaryCalls {
                 failure -> completion.onFailure(GrpcErrorDetailsReader.reason(failure)));
     }
 
-    /** Starts a call with the default deadline. */
     public static <Q, R> CompletableFuture<R> start(Channel channel, MethodDescriptor<Q, R> method, Q request) {
         return start(newCall(channel, method), request);
     }

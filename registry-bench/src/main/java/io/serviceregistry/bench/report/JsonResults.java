@@ -13,7 +13,6 @@ public final class JsonResults {
 
     private JsonResults() {}
 
-    /** Returns a record, list or map as indented JSON. */
     public static String text(Object value) {
         return Unchecked.get(() -> MAPPER.writeValueAsString(value) + '\n');
     }

@@ -14,7 +14,6 @@ public final class LatencyHistogram {
     private final String name;
     private final Histogram nanos = new SynchronizedHistogram(1, MAX_NANOS, SIGNIFICANT_DIGITS);
 
-    /** The sample count, median, 99th percentile and maximum of a latency histogram. */
     public record Summary(String name, long count, double p50Millis, double p99Millis, double maxMillis) {}
 
     public LatencyHistogram(String name) {
@@ -26,7 +25,6 @@ public final class LatencyHistogram {
         nanos.recordValue(Math.max(1, Math.min(latencyNanos, MAX_NANOS)));
     }
 
-    /** Returns a summary of all samples so far. */
     public Summary summary() {
         return new Summary(name, nanos.getTotalCount(), millis(50), millis(99), millis(100));
     }

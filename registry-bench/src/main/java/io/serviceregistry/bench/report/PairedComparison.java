@@ -14,7 +14,6 @@ import java.util.List;
  * @param peer the other system's value in each pair
  */
 public record PairedComparison(String name, String unit, Direction better, List<Double> registry, List<Double> peer) {
-    /** Whether higher or lower values of a metric are better. */
     public enum Direction {
         /** Higher is better, as for throughput. */
         MORE,
@@ -45,7 +44,6 @@ public record PairedComparison(String name, String unit, Direction better, List<
         return ratios;
     }
 
-    /** Returns the median of the per-pair ratios. */
     public double medianRatio() {
         return median(ratios());
     }

@@ -24,7 +24,6 @@ import java.util.List;
 public record RunEnvironment(
         String date, String commit, int cores, double loadAverage, String system, String jdk, String fileSystem) {
 
-    /** Returns the current environment of this machine. */
     public static RunEnvironment ofMachine(Path checkout, Path data) {
         return new RunEnvironment(
                 Instant.now().truncatedTo(ChronoUnit.SECONDS).toString(),
@@ -49,7 +48,6 @@ public record RunEnvironment(
         }
     }
 
-    /** Returns a human-readable one-line summary. */
     public String text() {
         return "%s, commit %s, %d cores, load average %s, %s, %s, data on %s%n"
                 .formatted(date, commit, cores, ResultTable.formatNumber(loadAverage), system, jdk, fileSystem);

@@ -8,7 +8,6 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A cluster of three server processes that a comparison puts under load. */
 interface BenchmarkedCluster extends AutoCloseable {
-    /** Returns the name of the system for reports. */
     String name();
 
     /** Returns the most recently started process of each server. */
@@ -39,7 +38,6 @@ interface BenchmarkedCluster extends AutoCloseable {
         }
     }
 
-    /** Kills all server processes. */
     @Override
     default void close() {
         ServerProcess.killAll(processes());

@@ -32,7 +32,6 @@ abstract class BenchmarkedGrpcCluster implements BenchmarkedCluster {
     /** Returns the client addresses of the nodes, in the order of {@link #ids}. */
     abstract List<String> addresses();
 
-    /** Returns the command that runs a node. */
     abstract List<String> command(String id);
 
     /** Performs a linearizable read. Throws {@code StatusRuntimeException} on failure. */

@@ -21,7 +21,6 @@ final class EtcdCluster extends BenchmarkedGrpcCluster {
     /** Path of the etcd executable in Debian's {@code etcd-server} package. */
     static final Path DEBIAN_PROGRAM = Path.of("/usr/bin/etcd");
 
-    /** An etcd member and its ports. */
     private record Member(String id, int clientPort, int peerPort) {
         String peerUrl() {
             return "http://127.0.0.1:" + peerPort;

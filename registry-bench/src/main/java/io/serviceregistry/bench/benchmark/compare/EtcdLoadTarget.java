@@ -41,14 +41,12 @@ final class EtcdLoadTarget implements LoadTarget {
         this.seed = seed;
     }
 
-    /** Returns a range request for the keys of a service's instances. */
     static RangeRequest.Builder instancesOf(String service) {
         return RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(ROOT + service + '/'))
                 .setRangeEnd(ByteString.copyFromUtf8(ROOT + service + (char) ('/' + 1)));
     }
 
-    /** Returns a put request for an instance that is attached to the given lease. */
     static PutRequest put(InstanceNameGenerator.Name name, long lease) {
         return PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(ROOT + name.service() + '/' + name.id()))

@@ -16,7 +16,6 @@ final class FootprintBenchmark {
 
     private FootprintBenchmark() {}
 
-    /** Runs the memory and restart benchmark ({@link ComparisonBenchmark#FOOTPRINT}). */
     static List<PairedComparison> run(BenchmarkClusterFactory testbed) {
         RegistryAndEtcdClusters pair = testbed.startPair();
         int instances = testbed.plan().instances();
@@ -45,7 +44,6 @@ final class FootprintBenchmark {
                 restarts(pair, testbed.plan(), instances));
     }
 
-    /** Compares the current resident memory of the nodes. */
     static PairedComparison residentMemory(String condition, List<RegistryAndEtcdClusters> pairs) {
         return PairedComparison.ofCost(
                 "resident memory" + condition,

@@ -96,7 +96,6 @@ final class RepeatedLoadRuns {
         return compare(name, runs, peer.runs);
     }
 
-    /** Returns the comparison rows for throughput, latency and CPU time. */
     static List<PairedComparison> compare(String name, List<Run> registry, List<Run> peer) {
         interface Metric {
             PairedComparison of(String suffix, String unit, Direction better, Function<Run, Double> value);

@@ -33,7 +33,6 @@ final class ThroughputBenchmarks {
         return List.of();
     }
 
-    /** Runs the registration benchmark ({@link ComparisonBenchmark#REGISTRATIONS}). */
     static List<PairedComparison> registrations(BenchmarkClusterFactory testbed) {
         ComparisonSettings plan = testbed.plan();
         RegistryAndEtcdClusters pair = testbed.startPair();
@@ -88,7 +87,6 @@ final class ThroughputBenchmarks {
         }
     }
 
-    /** Runs the lookup benchmark ({@link ComparisonBenchmark#DISCOVERY}). */
     static List<PairedComparison> discovery(BenchmarkClusterFactory testbed) {
         ComparisonSettings plan = testbed.plan();
         RegistryAndEtcdClusters pair = testbed.startPair();

@@ -26,7 +26,6 @@ final class RecordingSummary {
 
     private RecordingSummary() {}
 
-    /** Reads and aggregates a JFR file. */
     static RecordingSummary of(Path recording) {
         RecordingSummary profile = new RecordingSummary();
         try (RecordingFile file = new RecordingFile(recording)) {
@@ -60,7 +59,6 @@ final class RecordingSummary {
                 add("allocation by class", event.getClass("objectClass").getName(), weight);
             }
             default -> {
-                // Other event types are ignored.
             }
         }
     }

@@ -35,7 +35,6 @@ record SecurityBenchmarkContext(
         return new RegistryCluster(3, directory.resolve(name), java, settings);
     }
 
-    /** Prints one line of the report. */
     void print(Object line) {
         output.accept(line.toString());
     }

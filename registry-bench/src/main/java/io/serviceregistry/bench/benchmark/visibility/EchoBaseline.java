@@ -47,7 +47,6 @@ final class EchoBaseline implements AutoCloseable {
         channels = new GrpcChannels(List.of("127.0.0.1:" + server.getPort()), 1);
     }
 
-    /** Starts an echo call. */
     CompletableFuture<?> call(RegisterRequest request) {
         return UnaryCalls.start(channels.forIndex(0), METHOD, request);
     }

@@ -15,7 +15,6 @@ final class VisibilityBenchmark {
 
     private VisibilityBenchmark() {}
 
-    /** Runs the benchmark and blocks until it is complete. */
     static VisibilityReport run(List<String> addresses, VisibilityBenchmarkSettings plan) {
         RaftRoleSnapshot roles = RaftRoleSnapshot.await(addresses);
         List<Node> nodes = roles.nodes();

@@ -21,7 +21,6 @@ record VisibilityBenchmarkSettings(double callsPerSecond, LoadPhases phases, int
         }
     }
 
-    /** Returns the number of registrations in the warm-up. */
     long warmUpCalls() {
         return Math.round(phases.warmUp().toNanos() / 1e9 * callsPerSecond);
     }
@@ -31,7 +30,6 @@ record VisibilityBenchmarkSettings(double callsPerSecond, LoadPhases phases, int
         return Math.round(phases.total().toNanos() / 1e9 * callsPerSecond);
     }
 
-    /** Returns the number of lease expiries in the warm-up. */
     int warmUpExpiries() {
         return expiries / 4;
     }

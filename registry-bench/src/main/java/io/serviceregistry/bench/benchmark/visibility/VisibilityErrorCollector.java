@@ -19,7 +19,6 @@ final class VisibilityErrorCollector {
     private final List<GuaranteeViolation> violations = new ArrayList<>(); // Guarded by this, as is failures.
     private final Map<String, Long> failures = new TreeMap<>();
 
-    /** Records the violation of a consistency guarantee. */
     synchronized void addViolation(String guarantee, String description) {
         if (violations.size() < MAX_VIOLATIONS) {
             violations.add(new GuaranteeViolation(guarantee, description));
@@ -44,7 +43,6 @@ final class VisibilityErrorCollector {
         return List.copyOf(violations);
     }
 
-    /** Returns the number of failures by reason. */
     synchronized Map<String, Long> failures() {
         return new TreeMap<>(failures);
     }

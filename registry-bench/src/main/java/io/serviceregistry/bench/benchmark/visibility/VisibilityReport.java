@@ -32,7 +32,6 @@ record VisibilityReport(
         failures = new TreeMap<>(failures);
     }
 
-    /** Returns 0 if no guarantee was violated, and 1 otherwise. */
     int exitCode() {
         return violations.isEmpty() ? 0 : 1;
     }

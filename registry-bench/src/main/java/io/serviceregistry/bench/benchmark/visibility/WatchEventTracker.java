@@ -50,7 +50,6 @@ final class WatchEventTracker {
         expected.remove(instanceId);
     }
 
-    /** {@linkplain #forget Forgets} an instance if its call fails. */
     CompletableFuture<?> forgetIfFailed(String instanceId, CompletableFuture<?> call) {
         return call.whenComplete((response, failure) -> {
             if (failure != null) {

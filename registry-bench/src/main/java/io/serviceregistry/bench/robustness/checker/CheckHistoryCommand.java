@@ -27,10 +27,8 @@ import picocli.CommandLine.Parameters;
             "2:usage error, or unreadable input"
         })
 public final class CheckHistoryCommand implements Callable<Integer> {
-    /** The file name suffix of a recorded history. */
     public static final String HISTORY_SUFFIX = ".history";
 
-    /** The file name suffix of an exported Raft log. */
     public static final String LOG_SUFFIX = ".entries";
 
     /** The name of the optional file that archives the log entries committed during a run. */

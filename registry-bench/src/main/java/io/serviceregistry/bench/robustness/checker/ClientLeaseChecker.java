@@ -137,7 +137,6 @@ public final class ClientLeaseChecker {
         return unreportedExpiries;
     }
 
-    /** Returns a violation for each early expiry of the lease. */
     public synchronized List<GuaranteeViolation> violations() {
         return List.copyOf(violations);
     }

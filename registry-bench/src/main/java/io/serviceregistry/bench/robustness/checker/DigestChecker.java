@@ -36,7 +36,6 @@ public final class DigestChecker {
         }
     }
 
-    /** Returns true if any node has reported a state digest at this log index. */
     public synchronized boolean hasDigestAt(long logIndex) {
         return digests.containsKey(logIndex);
     }
@@ -53,7 +52,6 @@ public final class DigestChecker {
         return compared;
     }
 
-    /** Returns the digest mismatches found so far. */
     public synchronized List<GuaranteeViolation> violations() {
         return List.copyOf(violations);
     }

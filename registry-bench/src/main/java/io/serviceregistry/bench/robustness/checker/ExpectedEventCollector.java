@@ -83,7 +83,6 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
         }
     }
 
-    /** Returns the collected events, against which watches are checked. */
     ExpectedWatchEvents expectedEvents() {
         return truth;
     }
@@ -93,7 +92,6 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
         return revision;
     }
 
-    /** Returns the number of state digest comparisons in the replayed log. */
     int comparisons() {
         return comparisons;
     }

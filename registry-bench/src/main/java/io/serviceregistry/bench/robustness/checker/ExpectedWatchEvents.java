@@ -19,7 +19,6 @@ public final class ExpectedWatchEvents {
     private final long baseRevision;
     private final Map<InstanceKey, Instance> base;
 
-    /** Creates an empty event sequence that starts from the given instances. */
     ExpectedWatchEvents(long baseRevision, Map<InstanceKey, Instance> base) {
         this.baseRevision = baseRevision;
         this.base = Map.copyOf(base);
@@ -32,12 +31,10 @@ public final class ExpectedWatchEvents {
         return logged.expectedEvents();
     }
 
-    /** Adds all events of one revision. */
     void add(long revision, List<WatchEvent> revisionEvents) {
         events.put(revision, revisionEvents);
     }
 
-    /** Returns the revision of the base state. */
     public long baseRevision() {
         return baseRevision;
     }
@@ -56,7 +53,6 @@ public final class ExpectedWatchEvents {
                 .toList();
     }
 
-    /** Returns the total number of events. */
     public int size() {
         return events.values().stream().mapToInt(List::size).sum();
     }

@@ -319,12 +319,10 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
         };
     }
 
-    /** Returns the number of leases granted in the log. */
     public int granted() {
         return granted;
     }
 
-    /** Returns the number of lease renewals in the log. */
     public long renewals() {
         return renewals;
     }

@@ -43,7 +43,6 @@ record RecordedWatch(int id, WatchRequest request, List<DeliveredWatchUpdate> st
         return new RecordedWatch(id, request, steps, deliveries);
     }
 
-    /** Checks this watch against the expected events, and returns the violations. */
     List<GuaranteeViolation> check(ExpectedWatchEvents truth) {
         return WatchChecker.of("watch " + id, request, truth).check(steps);
     }

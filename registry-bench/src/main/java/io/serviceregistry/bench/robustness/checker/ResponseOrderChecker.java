@@ -78,7 +78,6 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
         return new ResponseOrderChecker(operations).violations;
     }
 
-    /** Returns the log position that the response to an operation reports. */
     static ModelLogPosition position(HistoryOp op) {
         return op.kind().isWrite()
                 ? new ModelLogPosition(op.record().getLogIndex(), op.record().getCommandIndex())
@@ -151,7 +150,6 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
         return effects.get(effects.size() - 1).position();
     }
 
-    /** Returns the number of responses that were checked against the model. */
     public int checked() {
         return checked;
     }

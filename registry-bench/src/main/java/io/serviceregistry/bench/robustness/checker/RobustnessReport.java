@@ -44,7 +44,6 @@ public final class RobustnessReport {
         skipped.add(what);
     }
 
-    /** Records a check that was inconclusive. */
     void addUndecided(String what) {
         undecided.add(what);
     }

@@ -62,7 +62,6 @@ public final class WatchChecker {
         this.position = expectedEvents.baseRevision();
     }
 
-    /** Checks the steps that the watch delivered, and returns the violations. */
     public List<GuaranteeViolation> check(List<DeliveredWatchUpdate> steps) {
         for (DeliveredWatchUpdate step : steps.subList(countStepsBefore(expectedEvents, steps), steps.size())) {
             if (violations.size() >= MAX_VIOLATIONS) {

@@ -52,7 +52,6 @@ public final class ClusterStatusPoller {
         }
     }
 
-    /** Returns the ids of the polled nodes. */
     List<String> nodes() {
         return nodes.stream().map(SingleNodeClient::node).toList();
     }
@@ -93,12 +92,10 @@ public final class ClusterStatusPoller {
         return status.getHeader().getRole() == NodeRole.NODE_ROLE_LEADER;
     }
 
-    /** Returns the number of terms in which a leader was observed. */
     public int termsWithLeader() {
         return terms.size();
     }
 
-    /** Returns the highest term that any node has reported. */
     public long highestTerm() {
         return highestTerm.get();
     }

@@ -48,7 +48,6 @@ public abstract class FaultScenario extends RobustnessScenario {
         }
     }
 
-    /** Returns the part of the workload that is recorded in the history. */
     protected final RecordedWorkload load() {
         return cluster.workload().recorded();
     }

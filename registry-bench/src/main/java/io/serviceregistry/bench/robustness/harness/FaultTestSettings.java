@@ -82,12 +82,10 @@ public record FaultTestSettings(
         return new FaultTestSettings(seed, nodes, leases, pace, modes, java, settings, directory);
     }
 
-    /** Returns a copy that uses a subdirectory of this plan's directory. */
     public FaultTestSettings inSubdirectory(String name) {
         return new FaultTestSettings(seed, nodes, lateRenewed, pace, modes, java, settings, directory.resolve(name));
     }
 
-    /** Returns a copy with more YAML sections in each node's configuration. */
     public FaultTestSettings plusSettings(String yaml) {
         return new FaultTestSettings(seed, nodes, lateRenewed, pace, modes, java, settings + yaml, directory);
     }

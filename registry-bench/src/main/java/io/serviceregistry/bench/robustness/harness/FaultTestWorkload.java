@@ -32,7 +32,6 @@ public final class FaultTestWorkload implements AutoCloseable {
 
     private static final int AUTO_RENEWED = 200;
 
-    /** The longest lease TTL of the auto-renewed instances. */
     static final Duration LONGEST_TTL = TTLS.get(2);
 
     private final FaultTestSettings plan;
@@ -105,7 +104,6 @@ public final class FaultTestWorkload implements AutoCloseable {
         return stored.values().stream().mapToLong(Instance::getLapses).sum();
     }
 
-    /** Returns the part of the workload that is recorded in the history. */
     public RecordedWorkload recorded() {
         return recorded;
     }

@@ -40,9 +40,6 @@ public class MonitoredCluster implements AutoCloseable {
         this(plan.newCluster(NodeEnvironment.LOOPBACK), FAST_POLL);
     }
 
-    /**
-     * @param pollInterval the interval between status requests to each node
-     */
     MonitoredCluster(RegistryCluster planned, Duration pollInterval) {
         cluster = planned;
         this.pollInterval = pollInterval;
@@ -110,7 +107,6 @@ public class MonitoredCluster implements AutoCloseable {
                 node, id -> new SingleNodeClient(id, cluster.address(id), cluster.operator(), timer));
     }
 
-    /** Returns a client for each monitored node. */
     public final List<SingleNodeClient> calls() {
         return nodes().stream().map(this::calls).toList();
     }

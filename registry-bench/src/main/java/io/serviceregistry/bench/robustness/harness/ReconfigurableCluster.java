@@ -52,7 +52,6 @@ public final class ReconfigurableCluster extends MonitoredCluster {
         add(id);
     }
 
-    /** Stops a node gracefully and restarts it. */
     public void stopAndStart(String id) {
         process(id).stop();
         restart(id);

@@ -138,7 +138,6 @@ public final class RecordedWorkload implements AutoCloseable {
         clients.add(new RandomOperationClient(clients.size() + 1, nodes, services, maxThink, history, seeds.split()));
     }
 
-    /** Starts the clients, readers and watches. */
     void start() {
         clients.forEach(client -> threads.execute(() -> client.run(() -> !suspended)));
         tokens.ifPresent(threads::execute);
@@ -155,7 +154,6 @@ public final class RecordedWorkload implements AutoCloseable {
                 TimeUnit.NANOSECONDS);
     }
 
-    /** Suspends or resumes the clients and readers. */
     public void suspend(boolean suspend) {
         suspended = suspend;
     }
@@ -186,7 +184,6 @@ public final class RecordedWorkload implements AutoCloseable {
         return readers.keySet().stream().mapToLong(history::writesThrough).sum();
     }
 
-    /** Returns the directory of the recording. */
     public Path directory() {
         return directory;
     }

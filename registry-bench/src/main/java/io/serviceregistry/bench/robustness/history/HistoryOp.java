@@ -52,7 +52,6 @@ public record HistoryOp(Operation record, Kind kind) {
             this.responses = responses;
         }
 
-        /** Returns the kind of operation that sends the given request. */
         public static Kind of(Message request) {
             return Stream.of(values())
                     .filter(kind -> kind.requests == request.getParserForType())
@@ -70,7 +69,6 @@ public record HistoryOp(Operation record, Kind kind) {
                     .findFieldByNumber(Operation.RequestCase.valueOf(name()).getNumber());
         }
 
-        /** Returns true for registrations, renewals, updates and deregistrations. */
         public boolean isWrite() {
             return this == REGISTER || this == RENEW || this == UPDATE || this == DEREGISTER;
         }
@@ -92,7 +90,6 @@ public record HistoryOp(Operation record, Kind kind) {
         return (ByteString) record.getField(kind.requestField());
     }
 
-    /** Returns the parsed request message. */
     public Message request() {
         return read(kind.requests, requestBytes());
     }
@@ -159,7 +156,6 @@ public record HistoryOp(Operation record, Kind kind) {
         return record.getOutcome() == Outcome.OUTCOME_OK;
     }
 
-    /** Returns true if the operation completed without an error. */
     public boolean isSuccess() {
         return isOk() && record.getReason().isEmpty();
     }

@@ -18,7 +18,6 @@ import java.nio.file.Path;
  * dropped, so closing need not wait for the clients.
  */
 public final class HistoryWriter implements Closeable {
-    /** The version of the history file format. */
     public static final int FORMAT = 1;
 
     /** The client id of reads that belong to no sequential client, and may therefore overlap each other. */
@@ -70,7 +69,6 @@ public final class HistoryWriter implements Closeable {
         }
     }
 
-    /** Writes all buffered records to the file. */
     public synchronized void flush() throws IOException {
         if (!closed) {
             out.flush();

@@ -41,7 +41,6 @@ public final class FaultInjectionEnvironment implements AutoCloseable {
         return unavailableReason.isEmpty();
     }
 
-    /** Creates a network namespace for each node. */
     public void addNetwork() {
         network = NetworkNamespaces.create(nodes.size());
         onClose(network::close);
@@ -54,13 +53,11 @@ public final class FaultInjectionEnvironment implements AutoCloseable {
         site = clocks;
     }
 
-    /** Gives each node a disk on which power cuts can be simulated. */
     public void addPowerLossDisks() {
         disks = PowerLossDisks.create(directory, nodes);
         onClose(disks::close);
     }
 
-    /** Gives one node a small disk that can be filled up. */
     public SmallDisk addSmallDisk(String node) {
         SmallDisk disk = SmallDisk.mount(directory.resolve(node), SMALL_DISK_MEGABYTES);
         onClose(disk::close);

@@ -29,7 +29,6 @@ public interface FaultTargetCluster {
         ServerProcess.killAll(nodes.stream().map(this::process).toList());
     }
 
-    /** Restarts a node that has exited. */
     void restart(String node);
 
     /** Returns the nodes' addresses and files. */

@@ -21,21 +21,16 @@ public record FaultType(
         boolean isNetwork,
         boolean combinable,
         Optional<String> onlyNode) {
-    /** The nodes into which a fault is injected. */
     public enum VictimScope {
-        /** The current leader. */
         LEADER,
-        /** One node other than the leader. */
         FOLLOWER,
         /** Any one node. */
         ONE,
         /** Any minority of the nodes. */
         MINORITY,
-        /** All nodes of the cluster. */
         ALL
     }
 
-    /** The action that injects a fault. */
     @FunctionalInterface
     public interface Injector {
         /** Injects the fault into the given nodes, and returns a handle for healing it. */

@@ -16,7 +16,6 @@ public final class NetworkFaults {
     private static final int FLAPS = 4;
     private static final Duration RESET = Duration.ofMillis(300);
 
-    /** Partitions the leader from all other nodes. */
     public static final FaultType LEADER_ISOLATED = kind("leader isolation", VictimScope.LEADER, partition(true, true));
 
     /** All network faults except {@link #SLOW_LINKS}, which has additional requirements on the machine. */

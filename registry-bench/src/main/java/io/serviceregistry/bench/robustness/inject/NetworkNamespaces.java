@@ -160,7 +160,6 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
                 + "kbit burst 16kb latency 400ms");
     }
 
-    /** Removes the bandwidth limit of a node. */
     public void restoreBandwidth(String nodeId) {
         SystemCommand.run("ip netns exec " + namespace(nodeId) + " tc qdisc del dev eth0 root");
     }

@@ -9,7 +9,6 @@ public record ModelInstanceKey(ModelServiceKey service, String id) implements Co
     private static final Comparator<ModelInstanceKey> ORDER =
             Comparator.comparing(ModelInstanceKey::service).thenComparing(ModelInstanceKey::id);
 
-    /** Converts an instance key of the log schema. */
     public static ModelInstanceKey of(InstanceKey key) {
         return new ModelInstanceKey(new ModelServiceKey(key.getNamespace(), key.getService()), key.getInstanceId());
     }
@@ -24,7 +23,6 @@ public record ModelInstanceKey(ModelServiceKey service, String id) implements Co
         return new ModelServiceKey(namespace.isEmpty() ? DEFAULT_NAMESPACE : namespace, service);
     }
 
-    /** Converts this name to an instance key of the public API. */
     public io.serviceregistry.proto.v1.InstanceKey toKey() {
         return io.serviceregistry.proto.v1.InstanceKey.newBuilder()
                 .setNamespace(service.namespace())

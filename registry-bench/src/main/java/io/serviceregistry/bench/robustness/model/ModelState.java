@@ -121,7 +121,6 @@ final class ModelState {
         return new RequestKey(request.getClientId(), request.getSequence());
     }
 
-    /** Loads the state from the records of a snapshot. */
     void load(List<SnapshotRecord> records) {
         records.forEach(this::load);
     }

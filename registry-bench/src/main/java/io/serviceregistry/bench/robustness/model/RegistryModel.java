@@ -44,7 +44,6 @@ public final class RegistryModel {
     /** Creates a model in the state before the first log entry. */
     public RegistryModel() {}
 
-    /** Creates a model from the records of a snapshot. */
     public RegistryModel(List<SnapshotRecord> snapshot) {
         state.load(snapshot);
     }
@@ -171,7 +170,6 @@ public final class RegistryModel {
         return state.revision;
     }
 
-    /** Returns the current registry time. */
     public long nowMillis() {
         return state.nowMillis;
     }
@@ -186,7 +184,6 @@ public final class RegistryModel {
         return state.settings.getGraceMillis();
     }
 
-    /** Returns true if a service is in self-preservation. */
     public boolean isInSelfPreservation(ModelServiceKey service) {
         return preservation.isActive(service);
     }
@@ -212,7 +209,6 @@ public final class RegistryModel {
                 .toList();
     }
 
-    /** Returns the number of instances of a service. */
     public int sizeOf(ModelServiceKey service) {
         return state.sizeOf(service);
     }
@@ -248,7 +244,6 @@ public final class RegistryModel {
         return state.services.getOrDefault(service, new TreeMap<>()).values();
     }
 
-    /** Returns true if an instance matches a filter of the public API. */
     public static boolean matches(InstanceFilter filter, Instance instance) {
         return switch (filter) {
             case INSTANCE_FILTER_UNSPECIFIED, INSTANCE_FILTER_HEALTHY -> instance.getHealthy();

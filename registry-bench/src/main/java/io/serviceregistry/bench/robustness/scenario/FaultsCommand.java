@@ -41,7 +41,6 @@ import picocli.CommandLine.Spec;
 public final class FaultsCommand implements Callable<Integer> {
     private static final String SECURE_SCENARIOS = "leader, outage, churn, power, partial-power, damage and storm";
 
-    /** The scenarios that {@code --scenario} can select. */
     enum ScenarioName {
         LEADER,
         OUTAGE,

@@ -114,7 +114,6 @@ public final class MembershipScenario extends RobustnessScenario {
         }
     }
 
-    /** Adds the violations and statistics of the workload and the cluster to the report. */
     private void collectResults() {
         load.addTo(report);
         report.addAll(leases.violations());

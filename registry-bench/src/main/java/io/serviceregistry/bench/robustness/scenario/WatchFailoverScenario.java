@@ -57,7 +57,6 @@ public final class WatchFailoverScenario extends RobustnessScenario {
     private static final Duration SETTLE_TIME =
             Duration.ofSeconds(8); // exceeds a TTL plus removal delay and tolerances
 
-    /** A watch, with the steps that it has delivered. */
     private record TrackedWatch(String name, ResumingWatcher watcher, WatchUpdateCollector steps) {}
 
     private final Duration duration;

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
  * checker also replays these writes from the log, and compares the result with the responses and watches that it recorded.
  */
 public final class ConcurrentHttpWriters implements Runnable {
-    /** The node settings that enable the APIs. */
     public static final String SETTINGS = "consul: {enabled: true}\neureka: {enabled: true}\n";
 
     /** Below this feature level, concurrent Consul and Eureka writes are known to overwrite each other. */

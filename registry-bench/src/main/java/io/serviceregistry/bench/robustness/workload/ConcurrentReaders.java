@@ -57,7 +57,6 @@ public final class ConcurrentReaders {
         }
     }
 
-    /** Returns true if no read is in flight. */
     public boolean isIdle() {
         return permits.availablePermits() == MAX_OUTSTANDING;
     }

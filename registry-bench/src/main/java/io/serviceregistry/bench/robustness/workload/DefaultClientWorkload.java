@@ -163,7 +163,6 @@ public final class DefaultClientWorkload implements AutoCloseable {
         return Map.copyOf(present);
     }
 
-    /** Returns true if the deregistration of an instance was acknowledged. */
     public boolean isDeregistered(InstanceKey key) {
         return deregistered.contains(key);
     }
@@ -172,7 +171,6 @@ public final class DefaultClientWorkload implements AutoCloseable {
         return failed.values().stream().reduce(0L, Long::sum);
     }
 
-    /** Returns a one-line progress summary. */
     public String summary() {
         return "%d registered, %d failed, %d in flight"
                 .formatted(succeeded.getOrDefault("register", 0L), failures(), inFlight.get());

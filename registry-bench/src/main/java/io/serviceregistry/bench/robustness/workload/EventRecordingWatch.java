@@ -24,7 +24,6 @@ public final class EventRecordingWatch implements AutoCloseable {
     private final WatchUpdateCollector received = new WatchUpdateCollector(new ConcurrentHashMap<>());
     private final ResumingWatcher watcher;
 
-    /** Starts watching the node at the given address. */
     public EventRecordingWatch(String address, RandomGenerator random) {
         node = new SingleNodeClient("source", address, ClientCredentials.NONE, timer);
         WatchRequest everything = WatchRequest.newBuilder()

@@ -55,7 +55,6 @@ public final class HistoryRecorder implements Closeable {
         return history.nanos();
     }
 
-    /** Records a successful operation. */
     void succeeded(Operation.Builder operation, ResponseHeader header, Message response) {
         if (header.hasAgeMillis()) {
             operation.setAgeMillis(header.getAgeMillis());
@@ -141,7 +140,6 @@ public final class HistoryRecorder implements Closeable {
         };
     }
 
-    /** Counts a failed attempt by its kind and reason. */
     synchronized void failed(String kind, String reason) {
         failures.merge(kind + ' ' + reason, 1L, Long::sum);
     }
@@ -151,7 +149,6 @@ public final class HistoryRecorder implements Closeable {
         return writesThrough.getOrDefault(node, 0L);
     }
 
-    /** Returns the number of reads that a node has completed. */
     public synchronized long readsThrough(String node) {
         return readsThrough.getOrDefault(node, 0L);
     }
@@ -171,7 +168,6 @@ public final class HistoryRecorder implements Closeable {
         return lastRevision;
     }
 
-    /** Adds the operation statistics to a report. */
     public synchronized void addCounts(RobustnessReport report) {
         report.count("writes completed", writes.getOrDefault(Outcome.OUTCOME_OK, 0L));
         report.count("writes reported as not applied", writes.getOrDefault(Outcome.OUTCOME_NOT_APPLIED, 0L));

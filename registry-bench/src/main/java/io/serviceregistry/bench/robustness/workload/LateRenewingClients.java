@@ -171,7 +171,6 @@ public final class LateRenewingClients {
         private final InstanceKey key;
         private final long leaseId;
         private final ClientLeaseChecker checker;
-        /** The time at which the latest renewal was sent. */
         private volatile long lastCallNanos;
 
         private LeaseClient(InstanceKey key, long leaseId, ClientLeaseChecker checker) {

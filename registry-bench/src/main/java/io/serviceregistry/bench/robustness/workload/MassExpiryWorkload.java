@@ -30,7 +30,6 @@ public final class MassExpiryWorkload {
     private long firstExpiryMillis;
     private long lastExpiryMillis;
 
-    /** Registers {@code count} instances with the given TTL. */
     public MassExpiryWorkload(int count, Duration ttl, List<String> addresses, long seed) {
         this.ttl = ttl;
         try (RegistryLoadTarget target = new RegistryLoadTarget(

@@ -55,7 +55,6 @@ public final class RenewalLatencyProbe implements AutoCloseable {
         }
     }
 
-    /** Discards the statistics collected so far. */
     public synchronized void resetStatistics() {
         renewals = new LatencyHistogram("renewals");
         otherOutcomes.clear();

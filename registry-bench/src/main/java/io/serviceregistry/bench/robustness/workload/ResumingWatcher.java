@@ -21,10 +21,8 @@ public final class ResumingWatcher {
 
     /** Receives the stream events of a watch, one at a time. */
     public interface Listener {
-        /** Called when a stream is requested from a node. */
         void onOpen(String node, WatchRequest request);
 
-        /** Called for each response on the current stream. */
         void onResponse(String node, WatchResponse response);
 
         /** Called when the current stream has closed. A new stream will be opened. */

@@ -55,7 +55,6 @@ public final class SingleNodeClient implements AutoCloseable {
         return new SingleNodeClient(node, channel, token);
     }
 
-    /** Returns the id of the node. */
     public String node() {
         return node;
     }
@@ -65,7 +64,6 @@ public final class SingleNodeClient implements AutoCloseable {
         return UnaryCalls.start(newCall(method, CallOptions.DEFAULT.withDeadlineAfter(deadline)), request);
     }
 
-    /** Creates a unary or streaming call. */
     <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
         if (channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff(); // the workload is paced, so reconnect without backoff

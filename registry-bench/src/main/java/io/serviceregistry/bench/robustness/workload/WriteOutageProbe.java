@@ -73,7 +73,6 @@ public final class WriteOutageProbe implements AutoCloseable {
         return longestGapNanos;
     }
 
-    /** Returns the call time of the latest acknowledged write. */
     public synchronized long lastAckedCallNanos() {
         return lastAckedCallNanos;
     }

@@ -25,11 +25,8 @@ import java.util.List;
  * {@link Verdict#UNDECIDED}, which does not mean that the history is correct. Single-use and not thread-safe.
  */
 public final class LinearizabilityChecker<S, O> {
-    /** The verdict of a linearizability search. */
     public enum Verdict {
-        /** The history has a valid linearization. */
         LINEARIZABLE,
-        /** The history has no valid linearization. */
         NOT_LINEARIZABLE,
         /** The search reached its step limit. */
         UNDECIDED

@@ -21,7 +21,6 @@ public sealed interface LinearizabilityOperation {
     /** The state of an instance as returned by a read. */
     record ObservedInstance(long leaseId, long version, Content content, boolean lapsed, boolean held) {}
 
-    /** The precondition of a registration. */
     enum Condition {
         NONE,
         IF_ABSENT,

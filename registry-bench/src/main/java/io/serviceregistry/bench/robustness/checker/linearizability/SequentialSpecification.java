@@ -13,7 +13,6 @@ import java.util.List;
  * @param <O> the type of operations, including their results
  */
 public interface SequentialSpecification<S, O> {
-    /** Returns the state before the first operation. */
     S initial();
 
     /**

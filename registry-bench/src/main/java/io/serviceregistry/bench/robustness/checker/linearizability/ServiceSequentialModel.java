@@ -49,7 +49,6 @@ public final class ServiceSequentialModel
         return new ServiceSequentialModel(instances);
     }
 
-    /** Checks whether the operations on one service are linearizable. */
     public static SearchResult<LinearizabilityOperation> check(
             List<TimedOperation<LinearizabilityOperation>> calls, long maxTries) {
         return LinearizabilityChecker.check(
