@@ -50,14 +50,11 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
 
     void start(Channel channel, ProbeTarget target) {
         ProbeTls.addTo(channel, target, metadata, "h2");
-        channel.pipeline()
-                .addLast(
-                        Http2FrameCodecBuilder.forClient()
-                                .initialSettings(Http2Settings.defaultSettings().pushEnabled(false))
-                                .gracefulShutdownTimeoutMillis(0)
-                                .build(),
-                        new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()),
-                        new ProbeConnectionErrorHandler(result));
+        var codec = Http2FrameCodecBuilder.forClient()
+                .initialSettings(Http2Settings.defaultSettings().pushEnabled(false))
+                .gracefulShutdownTimeoutMillis(0);
+        var streams = new Http2MultiplexHandler(new ChannelInboundHandlerAdapter());
+        channel.pipeline().addLast(codec.build(), streams, new ProbeConnectionErrorHandler(result));
         var opening = new Http2StreamChannelBootstrap(channel).open();
         opening.addListener(done -> {
             if (done.isSuccess()) {
@@ -81,13 +78,8 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
         metadata.forEach((name, value) ->
                 headers.set(name.equalsIgnoreCase("Host") ? ":authority" : name.toLowerCase(Locale.ROOT), value));
         stream.write(new DefaultHttp2HeadersFrame(headers));
-        stream.writeAndFlush(new DefaultHttp2DataFrame(
-                stream.alloc()
-                        .buffer()
-                        .writeBoolean(false)
-                        .writeInt(request.length)
-                        .writeBytes(request),
-                true));
+        var message = stream.alloc().buffer().writeBoolean(false).writeInt(request.length);
+        stream.writeAndFlush(new DefaultHttp2DataFrame(message.writeBytes(request), true));
     }
 
     @Override

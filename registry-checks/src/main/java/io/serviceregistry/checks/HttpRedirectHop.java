@@ -43,15 +43,12 @@ record HttpRedirectHop(ProbeTarget target, HttpProbeSpec request, int redirects)
         boolean relative = url.group(1) == null && url.group(2) == null;
         Optional<ProbeTarget> next = relative ? Optional.of(target) : findTarget(url.group(1), url.group(2), headers);
         boolean keepsMethod = status >= 307 || request.method().equals("HEAD");
-        return next.map(to -> new HttpRedirectHop(
-                to,
-                new HttpProbeSpec(
-                        keepsMethod ? request.method() : "GET",
-                        resolve(relative ? request.path() : "/", url.group(3), url.group(4)),
-                        headers,
-                        request.statuses(),
-                        request.bodyContains()),
-                redirects + 1));
+        return next.map(to -> {
+            String method = keepsMethod ? request.method() : "GET";
+            String path = resolve(relative ? request.path() : "/", url.group(3), url.group(4));
+            var spec = new HttpProbeSpec(method, path, headers, request.statuses(), request.bodyContains());
+            return new HttpRedirectHop(to, spec, redirects + 1);
+        });
     }
 
     /** Returns the target of a redirect and adapts the headers to it: credentials go only to the server they were configured for. */

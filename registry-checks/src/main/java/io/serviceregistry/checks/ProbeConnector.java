@@ -85,8 +85,7 @@ final class ProbeConnector {
                 ? "redirected to an unknown host"
                 : "unknown host " + attempt.target().host();
         for (InetAddress address : addresses) {
-            InetSocketAddress socket =
-                    new InetSocketAddress(address, attempt.target().port());
+            var socket = new InetSocketAddress(address, attempt.target().port());
             Optional<String> rejection = rule.findRejection(socket);
             if (rejection.isPresent()) {
                 failureOutput = (attempt.redirected() ? "redirect " : "") + rejection.get();

@@ -160,6 +160,10 @@ public class NodeProcesses implements AutoCloseable {
         return process;
     }
 
+    public final List<ServerProcess> processes() {
+        return ids().stream().map(this::process).toList();
+    }
+
     /** Sends SIGKILL to a node and waits for it to exit. */
     public final void kill(String id) {
         process(id).kill();

@@ -1,7 +1,6 @@
 package io.serviceregistry.testkit;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,12 +34,7 @@ public final class Strace implements AutoCloseable {
 
     /** Runs a trial trace. Returns the reason if it fails, or empty if tracing works on this machine. */
     public static Optional<String> unavailableReason() {
-        try {
-            SystemCommand.run("strace -f -o /dev/null -e trace=fdatasync true");
-            return Optional.empty();
-        } catch (IllegalStateException | UncheckedIOException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
+        return Unchecked.findFailure(() -> SystemCommand.run("strace -f -o /dev/null -e trace=fdatasync true"));
     }
 
     /** Attaches to all threads of a process with the given strace options, and returns once they are traced. */

@@ -2,6 +2,8 @@ package io.serviceregistry.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Runs blocking code whose failure ends the test or benchmark. An I/O error becomes an {@link
@@ -34,5 +36,30 @@ public final class Unchecked {
             action.run();
             return true;
         });
+    }
+
+    /** Runs a trial of a feature of this machine. Returns the message of its failure, or empty if it succeeds. */
+    public static Optional<String> findFailure(Action trial) {
+        try {
+            run(trial);
+            return Optional.empty();
+        } catch (IllegalStateException | UncheckedIOException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Runs a cleanup action on every item, even if it fails for some, and then throws the last failure. */
+    public static <T> void cleanUpAll(Iterable<T> items, Consumer<T> cleanup) {
+        RuntimeException failure = null;
+        for (T item : items) {
+            try {
+                cleanup.accept(item);
+            } catch (RuntimeException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
     }
 }

@@ -97,26 +97,24 @@ public final class AutoRenewedInstances implements AutoCloseable {
             InstanceKey key = handle.spec().key();
             RegistrationCounters counters = handle.counters();
             Instance instance = stored.getOrDefault(key, Instance.getDefaultInstance());
+            long leaseId = handle.state() instanceof Registered registered ? registered.leaseId() : 0;
             initialStates.put(
                     key,
-                    new InitialState(
-                            handle.state() instanceof Registered registered ? registered.leaseId() : 0,
-                            counters.recoveries(),
-                            counters.reRegistrations(),
-                            instance.getLapses()));
+                    new InitialState(leaseId, counters.recoveries(), counters.reRegistrations(), instance.getLapses()));
         }
     }
 
     /** Starts a watch on each service, which reports any expiry or removal of an instance as a violation. */
     public void watch() {
+        WatchListener listener = new WatchListener() {
+            @Override
+            public void changed(InstanceChanges changes, WatchedInstances current) {
+                onChanges(changes);
+            }
+        };
         for (int i = 0; i < clients.size(); i++) {
-            InstanceWatch watch = clients.get(i)
-                    .watch(WatchQuery.of(service(i)).withFilter(InstanceFilter.ALL), new WatchListener() {
-                        @Override
-                        public void changed(InstanceChanges changes, WatchedInstances current) {
-                            onChanges(changes);
-                        }
-                    });
+            InstanceWatch watch =
+                    clients.get(i).watch(WatchQuery.of(service(i)).withFilter(InstanceFilter.ALL), listener);
             watch.awaitSynced(Polling.TIMEOUT);
             watches.add(watch);
         }
@@ -159,7 +157,7 @@ public final class AutoRenewedInstances implements AutoCloseable {
     public List<GuaranteeViolation> violations() {
         List<GuaranteeViolation> violations = new ArrayList<>(watchViolations);
         for (Registration handle : registrations) {
-            InitialState initial = initial(handle.spec().key());
+            InitialState initial = initialStates.getOrDefault(handle.spec().key(), new InitialState(0, 0, 0, 0));
             long recoveries = handle.counters().recoveries() - initial.recoveries();
             long reRegistrations = handle.counters().reRegistrations() - initial.reRegistrations();
             if (recoveries + reRegistrations > 0 || handle.state().isFinal()) {
@@ -191,10 +189,6 @@ public final class AutoRenewedInstances implements AutoCloseable {
             }
         });
         return violations;
-    }
-
-    private InitialState initial(InstanceKey key) {
-        return initialStates.getOrDefault(key, new InitialState(0, 0, 0, 0));
     }
 
     /** Closes the clients. Leftover leases do not matter, because the cluster is shut down too. */

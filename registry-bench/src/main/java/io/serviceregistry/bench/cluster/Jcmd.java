@@ -9,16 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Runs diagnostic commands on a local JVM with the JDK's {@code jcmd} tool. */
-public final class Jcmd {
+public record Jcmd(Path javaHome, long pid) {
     private static final Pattern HEAP_USED = Pattern.compile("heap\\s+total .*?used (\\d+)K");
 
-    private final Path program;
-    private final long pid;
-
     /** Creates a runner for one process. Fails if {@code javaHome} has no {@code jcmd}, as with a JRE. */
-    public Jcmd(Path javaHome, long pid) {
-        this.program = javaHome.resolve("bin").resolve("jcmd");
-        this.pid = pid;
+    public Jcmd {
+        Path program = javaHome.resolve("bin/jcmd");
         if (!Files.isExecutable(program)) {
             throw new IllegalArgumentException("no " + program + " (expected: a JDK, not a JRE)");
         }
@@ -50,7 +46,7 @@ public final class Jcmd {
     }
 
     private String run(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(program.toString(), Long.toString(pid)));
+        List<String> command = new ArrayList<>(List.of(javaHome + "/bin/jcmd", Long.toString(pid)));
         command.addAll(List.of(arguments));
         return SystemCommand.run(command);
     }

@@ -1,8 +1,10 @@
 package io.serviceregistry.bench.cluster;
 
+import io.serviceregistry.testkit.ServerProcess;
 import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Reads the CPU time of a process from Linux's {@code /proc} file system. */
 public final class ProcessCpu {
@@ -19,6 +21,10 @@ public final class ProcessCpu {
     /** Returns the user and system CPU time that a process has used so far, in microseconds. */
     public static long micros(long pid) {
         return Unchecked.get(() -> micros(Files.readString(Path.of("/proc/" + pid + "/stat"))));
+    }
+
+    public static long[] micros(List<ServerProcess> processes) {
+        return processes.stream().mapToLong(each -> micros(each.pid())).toArray();
     }
 
     /**

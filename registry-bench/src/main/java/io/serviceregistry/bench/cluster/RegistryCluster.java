@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of node processes for benchmarks and robustness tests, with optional TLS and access control. Not thread-safe. */
@@ -144,10 +145,9 @@ public final class RegistryCluster extends NodeProcesses {
     /** Returns the gRPC, peer and Raft addresses of a node. */
     public List<InetSocketAddress> listenAddresses(String id) {
         MemberAddresses member = member(id);
-        return List.of(
-                new InetSocketAddress(member.host(), member.grpcPort()),
-                new InetSocketAddress(member.host(), member.peerPort()),
-                new InetSocketAddress(member.host(), member.raftPort()));
+        return Stream.of(member.grpcPort(), member.peerPort(), member.raftPort())
+                .map(port -> new InetSocketAddress(member.host(), port))
+                .toList();
     }
 
     /** Deletes the data directory of a stopped node. */

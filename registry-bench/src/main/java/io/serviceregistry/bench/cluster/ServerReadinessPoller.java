@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.cluster;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.GrpcChannels;
@@ -27,9 +28,7 @@ public final class ServerReadinessPoller {
                     .withDeadlineAfter(DEADLINE)
                     .status(StatusRequest.getDefaultInstance());
             if (!status[0].getReady()) {
-                throw io.grpc.Status.UNAVAILABLE
-                        .withDescription(status[0].toString())
-                        .asRuntimeException();
+                throw Status.UNAVAILABLE.withDescription(status[0].toString()).asRuntimeException();
             }
         });
         return status[0];
@@ -39,7 +38,7 @@ public final class ServerReadinessPoller {
      * Repeats a call on a new channel while it throws {@link StatusRuntimeException}, for up to {@code Polling.TIMEOUT}.
      */
     public static void untilSuccess(
-            String address, ClientCredentials credentials, Duration interval, Consumer<io.grpc.Channel> call) {
+            String address, ClientCredentials credentials, Duration interval, Consumer<ManagedChannel> call) {
         ManagedChannel channel = GrpcChannels.builderFor(address, credentials).build();
         try {
             Polling.retry(

@@ -48,12 +48,8 @@ final class CallStatistics {
     LoadResult result(long endNanos) {
         Map<String, Long> failures = new TreeMap<>();
         errors.forEach((reason, count) -> failures.put(reason, count.sum()));
+        double seconds = (endNanos - fromNanos) / 1e9;
         return new LoadResult(
-                (endNanos - fromNanos) / 1e9,
-                calls.sum(),
-                items.sum(),
-                acknowledged.sum(),
-                latency.getIntervalHistogram(),
-                failures);
+                seconds, calls.sum(), items.sum(), acknowledged.sum(), latency.getIntervalHistogram(), failures);
     }
 }

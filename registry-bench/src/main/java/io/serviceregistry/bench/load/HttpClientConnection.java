@@ -97,11 +97,9 @@ public final class HttpClientConnection {
     }
 
     private FullHttpRequest encode(Request request) {
-        FullHttpRequest encoded = new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1,
-                HttpMethod.valueOf(request.method()),
-                request.path(),
-                Unpooled.copiedBuffer(request.body(), UTF_8));
+        HttpMethod method = HttpMethod.valueOf(request.method());
+        var body = Unpooled.copiedBuffer(request.body(), UTF_8);
+        FullHttpRequest encoded = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, request.path(), body);
         encoded.headers()
                 .set("host", host + ':' + port)
                 .set("accept", "application/json")

@@ -38,4 +38,9 @@ public record LoadResult(
     public long failures() {
         return errors.values().stream().mapToLong(Long::longValue).sum();
     }
+
+    public String summary() {
+        return "%,.0f/s, p50 %.2f ms, p99 %.2f ms"
+                .formatted(itemsPerSecond(), percentileMillis(50), percentileMillis(99));
+    }
 }

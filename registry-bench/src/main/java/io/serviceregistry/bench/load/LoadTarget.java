@@ -1,6 +1,9 @@
 package io.serviceregistry.bench.load;
 
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 
 /**
  * A system under load, such as the registry or etcd. Creates callers that perform the same operations on every system, each in the way that
@@ -38,6 +41,21 @@ public interface LoadTarget extends AutoCloseable {
      * @param services the number of services to choose from, starting with the first in {@code names}
      */
     SimulatedLoadClient lookupCaller(int index, InstanceNameGenerator names, int services, ReadMode readMode);
+
+    /**
+     * Registers the next {@code instances} names, blocks until all are acknowledged, and returns their lease ids.
+     *
+     * @throws IllegalStateException if a registration fails, because that would leave a gap in the names
+     */
+    default long[] preload(InstanceNameGenerator names, int instances) {
+        long[] leases = new long[instances];
+        AtomicInteger granted = new AtomicInteger();
+        List<SimulatedLoadClient> callers = IntStream.range(0, Math.min(128, instances))
+                .mapToObj(i -> registerCaller(i, names, leaseId -> leases[granted.getAndIncrement()] = leaseId))
+                .toList();
+        LoadDriver.preload(callers, instances);
+        return leases;
+    }
 
     @Override
     void close();

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.bench.load.SimulatedLoadClient.Completion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,8 +23,7 @@ public final class PipelinedStream<Q, R> {
     private @Nullable ActiveCall active; // guarded by this
 
     /** A request that awaits its response. */
-    private record Pending<R>(
-            SimulatedLoadClient.Completion completion, BiConsumer<R, SimulatedLoadClient.Completion> onResponse) {}
+    private record Pending<R>(Completion completion, BiConsumer<R, Completion> onResponse) {}
 
     /** Creates a stream that is opened by its first request. */
     public PipelinedStream(Channel channel, MethodDescriptor<Q, R> method) {
@@ -32,7 +32,7 @@ public final class PipelinedStream<Q, R> {
     }
 
     /** Returns a caller that sends the same request in each call. {@code onResponse} must complete the call. */
-    public SimulatedLoadClient caller(Q request, BiConsumer<R, SimulatedLoadClient.Completion> onResponse) {
+    public SimulatedLoadClient caller(Q request, BiConsumer<R, Completion> onResponse) {
         return completion -> send(request, new Pending<>(completion, onResponse));
     }
 

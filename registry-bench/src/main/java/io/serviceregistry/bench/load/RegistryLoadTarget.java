@@ -110,13 +110,9 @@ public final class RegistryLoadTarget implements LoadTarget {
                 read.setConsistency(Consistency.CONSISTENCY_AT_LEAST).setMinRevision(revision.get());
             case LOCAL -> read.setConsistency(Consistency.CONSISTENCY_LOCAL);
         }
+        DiscoverRequest.Builder template = DiscoverRequest.newBuilder().setRead(read);
         DiscoverRequest[] requests = new DiscoverRequest[services];
-        for (int i = 0; i < services; i++) {
-            requests[i] = DiscoverRequest.newBuilder()
-                    .setService(names.service(i))
-                    .setRead(read)
-                    .build();
-        }
+        Arrays.setAll(requests, i -> template.setService(names.service(i)).build());
         SplittableRandom order = new SplittableRandom(seed + index);
         Channel channel = channels.forIndex(index);
         return completion -> UnaryCalls.call(

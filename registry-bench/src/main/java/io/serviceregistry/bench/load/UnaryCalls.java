@@ -4,8 +4,10 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.bench.load.SimulatedLoadClient.Completion;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -22,16 +24,9 @@ public final class UnaryCalls {
      * Starts a call of a load. Passes its response to {@code onResponse}, or reports its failure to {@code completion}.
      */
     public static <Q, R> void call(
-            Channel channel,
-            MethodDescriptor<Q, R> method,
-            Q request,
-            SimulatedLoadClient.Completion completion,
-            Consumer<R> onResponse) {
-        call(
-                newCall(channel, method),
-                request,
-                onResponse,
-                failure -> completion.onFailure(GrpcErrorDetailsReader.reason(failure)));
+            Channel channel, MethodDescriptor<Q, R> method, Q request, Completion completion, Consumer<R> onResponse) {
+        Consumer<Throwable> onFailure = failure -> completion.onFailure(GrpcErrorDetailsReader.reason(failure));
+        call(newCall(channel, method), request, onResponse, onFailure);
     }
 
     public static <Q, R> CompletableFuture<R> start(Channel channel, MethodDescriptor<Q, R> method, Q request) {
@@ -67,9 +62,7 @@ public final class UnaryCalls {
             @Override
             public void onCompleted() {
                 if (value == null) {
-                    onError(io.grpc.Status.INTERNAL
-                            .withDescription("no response")
-                            .asRuntimeException());
+                    onError(Status.INTERNAL.withDescription("no response").asRuntimeException());
                 } else {
                     onResponse.accept(value);
                 }

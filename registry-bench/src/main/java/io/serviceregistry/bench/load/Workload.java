@@ -56,7 +56,7 @@ public enum Workload {
 
     /** Registers the initial instances, and creates the callers of this workload. */
     public List<SimulatedLoadClient> prepare(LoadTarget target, Size size, InstanceNameGenerator names) {
-        return callers(target, size, names, InstancePreloader.register(target, names, initialInstances(size)));
+        return callers(target, size, names, target.preload(names, initialInstances(size)));
     }
 
     /**
@@ -73,34 +73,25 @@ public enum Workload {
             }
         }
         return IntStream.range(0, size.callers())
-                .mapToObj(i -> caller(target, size, names, leases, streams, i))
+                .<SimulatedLoadClient>mapToObj(index -> switch (this) {
+                    case REGISTER -> target.registerCaller(index, names, leaseId -> {});
+                    case RENEW -> renewing(size, leases, streams, index);
+                    case DISCOVER -> target.lookupCaller(index, names, size.services(), size.readMode());
+                    case MIXED -> {
+                        SimulatedLoadClient renewing = renewing(size, leases, streams, index);
+                        var reading = target.lookupCaller(index, names, size.services(), size.readMode());
+                        var registering = target.registerCaller(index, names, leaseId -> {});
+                        SplittableRandom random = new SplittableRandom(size.seed() ^ index);
+                        yield completion -> {
+                            int drawn = random.nextInt(MIX);
+                            var next = drawn < MIX_RENEWALS
+                                    ? renewing
+                                    : drawn < MIX_RENEWALS + MIX_READS ? reading : registering;
+                            next.call(completion);
+                        };
+                    }
+                })
                 .toList();
-    }
-
-    private SimulatedLoadClient caller(
-            LoadTarget target,
-            Size size,
-            InstanceNameGenerator names,
-            long[] leases,
-            List<RenewalStream> streams,
-            int index) {
-        return switch (this) {
-            case REGISTER -> target.registerCaller(index, names, leaseId -> {});
-            case RENEW -> renewing(size, leases, streams, index);
-            case DISCOVER -> target.lookupCaller(index, names, size.services(), size.readMode());
-            case MIXED -> {
-                SimulatedLoadClient renewing = renewing(size, leases, streams, index);
-                SimulatedLoadClient reading = target.lookupCaller(index, names, size.services(), size.readMode());
-                SimulatedLoadClient registering = target.registerCaller(index, names, leaseId -> {});
-                SplittableRandom random = new SplittableRandom(size.seed() ^ index);
-                yield completion -> {
-                    int drawn = random.nextInt(MIX);
-                    SimulatedLoadClient next =
-                            drawn < MIX_RENEWALS ? renewing : drawn < MIX_RENEWALS + MIX_READS ? reading : registering;
-                    next.call(completion);
-                };
-            }
-        };
     }
 
     private static SimulatedLoadClient renewing(Size size, long[] leases, List<RenewalStream> streams, int index) {

@@ -36,7 +36,7 @@ class GrpcChannelsTest {
         try (ScriptedNode node = new ScriptedNode("n1", server -> server.addListenAddress(ipv6));
                 LoadTarget target =
                         new RegistryLoadTarget(List.of("[::1]:" + ipv6.getPort()), 1, Duration.ofMinutes(1), 1)) {
-            InstancePreloader.register(target, new InstanceNameGenerator("load"), 1);
+            target.preload(new InstanceNameGenerator("load"), 1);
 
             assertThat(node.received(RegisterRequest.class)).hasSize(1);
         }

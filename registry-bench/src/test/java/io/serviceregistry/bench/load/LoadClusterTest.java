@@ -33,7 +33,7 @@ class LoadClusterTest {
         Awaitility.await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(() -> {
             channel.resetConnectBackoff();
             try (LoadTarget target = target()) {
-                InstancePreloader.register(target, new InstanceNameGenerator("probe"), 3);
+                target.preload(new InstanceNameGenerator("probe"), 3);
             }
         });
     }
@@ -76,7 +76,7 @@ class LoadClusterTest {
         Workload.Size size = size(callersCount, leasesPerMessage);
         InstanceNameGenerator names = new InstanceNameGenerator("renew-" + leasesPerMessage);
         try (LoadTarget target = target()) {
-            long[] leases = InstancePreloader.register(target, names, Workload.RENEW.initialInstances(size));
+            long[] leases = target.preload(names, Workload.RENEW.initialInstances(size));
             List<SimulatedLoadClient> callers = Workload.RENEW.callers(target, size, names, leases);
 
             LoadResult result = hundredCalls(callers);
@@ -98,7 +98,7 @@ class LoadClusterTest {
         Workload.Size population = size(4, 1);
         InstanceNameGenerator names = new InstanceNameGenerator("discover");
         try (LoadTarget target = target()) {
-            InstancePreloader.register(target, names, Workload.DISCOVER.initialInstances(population));
+            target.preload(names, Workload.DISCOVER.initialInstances(population));
             for (ReadMode freshness : List.of(ReadMode.LINEARIZABLE, ReadMode.AT_LEAST)) {
                 List<SimulatedLoadClient> callers =
                         Workload.DISCOVER.callers(target, size(freshness), names, new long[0]);
@@ -119,7 +119,7 @@ class LoadClusterTest {
         Workload.Size size = size(32, 1);
         InstanceNameGenerator names = new InstanceNameGenerator("mixed");
         try (LoadTarget target = target()) {
-            long[] leases = InstancePreloader.register(target, names, Workload.MIXED.initialInstances(size));
+            long[] leases = target.preload(names, Workload.MIXED.initialInstances(size));
             List<SimulatedLoadClient> callers = Workload.MIXED.callers(target, size, names, leases);
 
             LoadResult result = hundredCalls(callers);

@@ -3,11 +3,19 @@ package io.serviceregistry.bench.benchmark.compare;
 import io.serviceregistry.bench.cluster.ProcessCpu;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.testkit.ServerProcess;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /** A cluster of three server processes that a comparison puts under load. */
 interface BenchmarkedCluster extends AutoCloseable {
+    /** Connections to each node; enough that a single connection is not the bottleneck. */
+    int CONNECTIONS_PER_NODE = 2;
+
+    /** Lease TTL; longer than any benchmark, so that no lease expires. */
+    Duration TTL = Duration.ofHours(1);
+
     String name();
 
     /** Returns the most recently started process of each server. */
@@ -18,9 +26,7 @@ interface BenchmarkedCluster extends AutoCloseable {
 
     /** Returns the total CPU time that the processes have used so far. */
     default long cpuMicros() {
-        return processes().stream()
-                .mapToLong(process -> ProcessCpu.micros(process.pid()))
-                .sum();
+        return Arrays.stream(ProcessCpu.micros(processes())).sum();
     }
 
     /**

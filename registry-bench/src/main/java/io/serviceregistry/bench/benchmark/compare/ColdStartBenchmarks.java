@@ -52,8 +52,7 @@ final class ColdStartBenchmarks {
 
     private static Start start(BenchmarkClusterFactory testbed, BenchmarkedGrpcCluster contender, String name) {
         try (contender;
-                LoadWorkloadFactory driver =
-                        new LoadWorkloadFactory(testbed, contender, new InstanceNameGenerator("service"))) {
+                var driver = new LoadWorkloadFactory(testbed, contender, new InstanceNameGenerator("service"))) {
             double seconds = contender.startAll();
             testbed.print("  %s: ready in %.2f s".formatted(contender.name(), seconds));
             return new Start(

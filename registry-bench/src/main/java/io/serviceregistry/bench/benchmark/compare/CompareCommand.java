@@ -1,5 +1,7 @@
 package io.serviceregistry.bench.benchmark.compare;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.serviceregistry.bench.benchmark.BenchmarkCommand;
 import io.serviceregistry.bench.cluster.DirectoryDeleter;
 import io.serviceregistry.bench.report.JsonResults;
@@ -145,11 +147,8 @@ public final class CompareCommand extends BenchmarkCommand {
                 DirectoryDeleter.delete(data);
             }
             println("%s took %.0f s%n".formatted(step.getKey(), (System.nanoTime() - startNanos) / 1e9));
-            results.put(
-                    "comparisons",
-                    comparisons.stream()
-                            .map(comparison -> Map.of("figures", comparison, "ratio", comparison.medianRatio()))
-                            .toList());
+            var rows = comparisons.stream().map(row -> Map.of("figures", row, "ratio", row.medianRatio()));
+            results.put("comparisons", rows.toList());
             JsonResults.write(file, results);
         }
         println("The peer is etcd unless a row names another. A ratio above 1 favours the registry.");
@@ -211,17 +210,16 @@ public final class CompareCommand extends BenchmarkCommand {
     }
 
     private ComparisonSettings plan() {
-        ComparisonSettings base = quick ? ComparisonSettings.quick(seed) : ComparisonSettings.full(seed);
         return new ComparisonSettings(
-                rounds == null ? base.rounds() : rounds,
-                warmUp == null ? base.firstWarmUpSeconds() : warmUp,
-                base.warmUpSeconds(),
-                seconds == null ? base.measureSeconds() : seconds,
-                kills == null ? base.kills() : kills,
-                instances == null ? base.instances() : instances,
-                restarts == null ? base.restarts() : restarts,
+                requireNonNullElse(rounds, quick ? 3 : 5),
+                requireNonNullElse(warmUp, quick ? 5.0 : 30.0),
+                quick ? 0.5 : 1,
+                requireNonNullElse(seconds, quick ? 2.0 : 4.0),
+                requireNonNullElse(kills, quick ? 5 : 20),
+                requireNonNullElse(instances, 100_000),
+                requireNonNullElse(restarts, quick ? 3 : 5),
                 seed,
-                base.further(),
-                mixedLoad == null ? base.mixedLoadSeconds() : mixedLoad);
+                !quick,
+                requireNonNullElse(mixedLoad, 60.0));
     }
 }

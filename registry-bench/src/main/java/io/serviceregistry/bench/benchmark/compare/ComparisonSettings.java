@@ -24,14 +24,4 @@ record ComparisonSettings(
         int restarts,
         long seed,
         boolean further,
-        double mixedLoadSeconds) {
-    /** Returns the default plan, which takes less than an hour for all benchmarks. */
-    static ComparisonSettings full(long seed) {
-        return new ComparisonSettings(5, 30, 1, 4, 20, 100_000, 5, seed, true, 60);
-    }
-
-    /** Returns the plan for {@code --quick}, which takes about 13 minutes on two cores. */
-    static ComparisonSettings quick(long seed) {
-        return new ComparisonSettings(3, 5, 0.5, 2, 5, 100_000, 3, seed, false, 60);
-    }
-}
+        double mixedLoadSeconds) {}

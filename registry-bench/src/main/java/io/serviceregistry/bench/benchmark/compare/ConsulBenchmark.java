@@ -44,7 +44,7 @@ record ConsulBenchmark(
         RepeatedLoadRuns overHttp = load.apply(http, name + ", Consul API (beside Consul)");
         RepeatedLoadRuns peer = load.apply(consul, name);
         RepeatedLoadRuns overGrpc = load.apply(grpc, name + ", gRPC (beside Consul)");
-        RepeatedLoadRuns.warmUpAndMeasure(plan, List.of(overHttp, peer, overGrpc));
+        RepeatedLoadRuns.measure(plan, plan.firstWarmUpSeconds(), List.of(overHttp, peer, overGrpc));
         List<PairedComparison> rows = new ArrayList<>(overHttp.compareWith(peer));
         rows.addAll(overGrpc.compareWith(peer));
         return rows;

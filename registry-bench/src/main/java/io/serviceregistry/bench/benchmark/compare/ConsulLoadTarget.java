@@ -8,7 +8,9 @@ import io.serviceregistry.bench.load.HttpClientConnection.Request;
 import io.serviceregistry.bench.load.HttpClientConnection.Response;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
+import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.load.SimulatedLoadClient;
+import io.serviceregistry.bench.load.SimulatedLoadClient.Completion;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -85,16 +87,16 @@ final class ConsulLoadTarget implements LoadTarget {
                 .mapToObj(service -> lookup(names.service(service), freshness))
                 .toList();
         SplittableRandom order = new SplittableRandom(seed + index);
-        return completion -> send(
+        return call -> send(
                 connection,
                 requests.get(order.nextInt(services)),
-                completion,
-                response -> completion.onLookup(countInstances(response.text())));
+                call,
+                response -> call.onLookup(countInstances(response.text())));
     }
 
     private static Request lookup(String service, ReadMode freshness) {
-        return new Request(
-                "GET", "/v1/health/service/" + service + (freshness == ReadMode.LOCAL ? "?stale" : "?consistent"), "");
+        String query = freshness == ReadMode.LOCAL ? "?stale" : "?consistent";
+        return new Request("GET", "/v1/health/service/" + service + query, "");
     }
 
     /**
@@ -115,10 +117,7 @@ final class ConsulLoadTarget implements LoadTarget {
     }
 
     private static void send(
-            HttpClientConnection connection,
-            Request request,
-            SimulatedLoadClient.Completion completion,
-            Consumer<Response> onResponse) {
+            HttpClientConnection connection, Request request, Completion completion, Consumer<Response> onResponse) {
         var unused = connection.send(request).whenComplete((response, failure) -> {
             if (failure == null) {
                 onResponse.accept(response);

@@ -29,20 +29,16 @@ import java.util.concurrent.TimeUnit;
 record EchoBaselineCluster(List<ServerProcess> processes, List<String> addresses) implements BenchmarkedCluster {
     /** Starts servers that replay the registry's response for {@code service}, and waits until all of them respond. */
     static EchoBaselineCluster of(BenchmarkClusterFactory testbed, LaunchedRegistryCluster registry, String service) {
-        DiscoverRequest request =
-                DiscoverRequest.newBuilder().setService(service).build();
+        var request = DiscoverRequest.newBuilder().setService(service).build();
         String response =
                 Base64.getEncoder().encodeToString(discover(registry.addresses().get(0), request));
+        String classPath = System.getProperty("java.class.path", "");
         Path directory = testbed.newDirectory("echo");
         List<ServerProcess> processes = new ArrayList<>();
         List<String> addresses = new ArrayList<>();
         for (int port : PortAllocator.find(3)) {
-            List<String> command = testbed.java()
-                    .commandFor(
-                            System.getProperty("java.class.path", ""),
-                            EchoBaselineCluster.class.getName(),
-                            Integer.toString(port),
-                            response);
+            String main = EchoBaselineCluster.class.getName();
+            List<String> command = testbed.java().commandFor(classPath, main, Integer.toString(port), response);
             processes.add(ServerProcess.start("echo", command, directory, directory.resolve(port + ".log")));
             addresses.add("127.0.0.1:" + port);
         }
@@ -67,8 +63,7 @@ record EchoBaselineCluster(List<ServerProcess> processes, List<String> addresses
 
     @Override
     public LoadTarget target(long seed) {
-        return new RegistryLoadTarget(
-                addresses, RegistryAndEtcdClusters.CONNECTIONS_PER_NODE, RegistryAndEtcdClusters.TTL, seed);
+        return new RegistryLoadTarget(addresses, CONNECTIONS_PER_NODE, TTL, seed);
     }
 
     /** Runs one echo server. The arguments are the port and the Base64-encoded response. */

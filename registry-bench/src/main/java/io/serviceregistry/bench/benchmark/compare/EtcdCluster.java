@@ -7,6 +7,7 @@ import io.serviceregistry.bench.etcd.LeaseGrpc;
 import io.serviceregistry.bench.etcd.MaintenanceGrpc;
 import io.serviceregistry.bench.etcd.StatusRequest;
 import io.serviceregistry.bench.etcd.StatusResponse;
+import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.testkit.PortAllocator;
@@ -79,8 +80,7 @@ final class EtcdCluster extends BenchmarkedGrpcCluster {
 
     @Override
     public LoadTarget target(long seed) {
-        return new EtcdLoadTarget(
-                addresses(), RegistryAndEtcdClusters.CONNECTIONS_PER_NODE, RegistryAndEtcdClusters.TTL, seed);
+        return new EtcdLoadTarget(new GrpcChannels(addresses(), CONNECTIONS_PER_NODE), TTL.toSeconds(), seed);
     }
 
     @Override
@@ -102,11 +102,10 @@ final class EtcdCluster extends BenchmarkedGrpcCluster {
     @Override
     void write(Channel channel, long number, Duration deadline) {
         if (writerLeaseId == 0) {
+            var grant = LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build();
             writerLeaseId = LeaseGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(deadline)
-                    .leaseGrant(LeaseGrantRequest.newBuilder()
-                            .setTTL(RegistryAndEtcdClusters.TTL.toSeconds())
-                            .build())
+                    .leaseGrant(grant)
                     .getID();
         }
         InstanceNameGenerator.Name name = new InstanceNameGenerator.Name("outage", "i-" + number % 1000, number);

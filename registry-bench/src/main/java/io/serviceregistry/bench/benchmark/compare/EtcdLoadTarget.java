@@ -18,8 +18,6 @@ import io.serviceregistry.bench.load.LoadTarget.RenewalStream;
 import io.serviceregistry.bench.load.PipelinedStream;
 import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.UnaryCalls;
-import java.time.Duration;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 
@@ -28,18 +26,8 @@ import java.util.function.LongConsumer;
  * sequential because the put needs the lease id. A renewal is one message per lease on the keep-alive stream. A lookup reads the keys below
  * the service's prefix. Values are the registry's instance specifications in the same encoding.
  */
-final class EtcdLoadTarget implements LoadTarget {
+record EtcdLoadTarget(GrpcChannels channels, long ttlSeconds, long seed) implements LoadTarget {
     private static final String ROOT = "/registry/";
-
-    private final GrpcChannels channels;
-    private final long ttlSeconds;
-    private final long seed;
-
-    EtcdLoadTarget(List<String> addresses, int connectionsPerNode, Duration ttl, long seed) {
-        this.channels = new GrpcChannels(addresses, connectionsPerNode);
-        this.ttlSeconds = ttl.toSeconds();
-        this.seed = seed;
-    }
 
     static RangeRequest.Builder instancesOf(String service) {
         return RangeRequest.newBuilder()
@@ -58,8 +46,7 @@ final class EtcdLoadTarget implements LoadTarget {
     @Override
     public SimulatedLoadClient registerCaller(int index, InstanceNameGenerator names, LongConsumer leases) {
         Channel channel = channels.forIndex(index);
-        LeaseGrantRequest grant =
-                LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
+        var grant = LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build();
         return completion -> UnaryCalls.call(channel, LeaseGrpc.getLeaseGrantMethod(), grant, completion, granted -> {
             PutRequest put = put(names.next(), granted.getID());
             UnaryCalls.call(channel, KVGrpc.getPutMethod(), put, completion, stored -> {

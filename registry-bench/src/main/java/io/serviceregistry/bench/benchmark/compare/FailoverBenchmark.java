@@ -33,15 +33,12 @@ final class FailoverBenchmark {
         List<Double> registry = new ArrayList<>();
         List<Double> peer = new ArrayList<>();
         for (int kill = 1; kill <= plan.kills(); kill++) {
-            registry.add(killLeader(pair.registry()).outageMillis());
-            peer.add(killLeader(pair.peer()).outageMillis());
-            pair.progress()
-                    .accept("  kill %d: registry %.0f ms, %s %.0f ms"
-                            .formatted(
-                                    kill,
-                                    registry.get(registry.size() - 1),
-                                    pair.peer().name(),
-                                    peer.get(peer.size() - 1)));
+            double ours = killLeader(pair.registry()).outageMillis();
+            double theirs = killLeader(pair.peer()).outageMillis();
+            registry.add(ours);
+            peer.add(theirs);
+            String name = pair.peer().name();
+            pair.progress().accept("  kill %d: registry %.0f ms, %s %.0f ms".formatted(kill, ours, name, theirs));
         }
         return List.of(
                 PairedComparison.ofCost("write outage, median", "ms", registry, peer),

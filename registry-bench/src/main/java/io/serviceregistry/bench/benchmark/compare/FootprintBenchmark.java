@@ -22,8 +22,7 @@ final class FootprintBenchmark {
         List<List<Double>> resident = new ArrayList<>();
         for (BenchmarkedGrpcCluster contender : pair.both()) {
             testbed.print("  registering %,d instances with %s".formatted(instances, contender.name()));
-            try (LoadWorkloadFactory driver =
-                    new LoadWorkloadFactory(testbed, contender, new InstanceNameGenerator("footprint"))) {
+            try (var driver = new LoadWorkloadFactory(testbed, contender, new InstanceNameGenerator("footprint"))) {
                 driver.populate(instances);
             }
             // Measure now, so that the first system does not get more time to release memory than the second.

@@ -8,11 +8,9 @@ import io.serviceregistry.bench.load.RegistryLoadTarget;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
-import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.NodeRole;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
-import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.testkit.PortAllocator;
 import io.serviceregistry.testkit.SystemCommand;
@@ -115,8 +113,7 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
 
     @Override
     public LoadTarget target(long seed) {
-        return new RegistryLoadTarget(
-                addresses(), RegistryAndEtcdClusters.CONNECTIONS_PER_NODE, RegistryAndEtcdClusters.TTL, seed);
+        return new RegistryLoadTarget(addresses(), CONNECTIONS_PER_NODE, TTL, seed);
     }
 
     @Override
@@ -128,27 +125,18 @@ final class LaunchedRegistryCluster extends BenchmarkedGrpcCluster {
 
     @Override
     boolean isLeader(Channel channel, Duration deadline) {
-        return AdminServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(deadline)
-                        .status(StatusRequest.getDefaultInstance())
-                        .getHeader()
-                        .getRole()
-                == NodeRole.NODE_ROLE_LEADER;
+        var admin = AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(deadline);
+        return admin.status(StatusRequest.getDefaultInstance()).getHeader().getRole() == NodeRole.NODE_ROLE_LEADER;
     }
 
     @Override
     void write(Channel channel, long number, Duration deadline) {
         InstanceNameGenerator.Name name = new InstanceNameGenerator.Name("outage", "i-" + number % 1000, number);
+        var request = RegisterRequest.newBuilder().setInstance(BenchmarkInstanceData.of(name));
+        request.getInstanceBuilder().getLeaseBuilder().setTtlMillis(TTL.toMillis());
+        request.getRequestIdBuilder().setClientId(writer).setSequence(number).setLowestUnanswered(number);
         var unused = RegistrationServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(deadline)
-                .register(RegisterRequest.newBuilder()
-                        .setRequestId(RequestId.newBuilder()
-                                .setClientId(writer)
-                                .setSequence(number)
-                                .setLowestUnanswered(number))
-                        .setInstance(BenchmarkInstanceData.of(name)
-                                .setLease(
-                                        LeasePolicy.newBuilder().setTtlMillis(RegistryAndEtcdClusters.TTL.toMillis())))
-                        .build());
+                .register(request.build());
     }
 }

@@ -1,13 +1,14 @@
 package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.load.InstanceNameGenerator;
-import io.serviceregistry.bench.load.InstancePreloader;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.Workload;
+import io.serviceregistry.bench.report.PairedComparison;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 
 /** Holds the connections to one benchmarked system and creates the loads that use them. Every system gets the same loads. */
 final class LoadWorkloadFactory implements AutoCloseable {
@@ -41,7 +42,7 @@ final class LoadWorkloadFactory implements AutoCloseable {
 
     /** Registers instances until the total number of registrations has reached {@code count}. */
     void populate(int count) {
-        InstancePreloader.register(target, names, (int) Math.max(0, count - names.count()));
+        target.preload(names, (int) Math.max(0, count - names.count()));
     }
 
     /** Registers the services that {@link #lookups} reads. */
@@ -78,7 +79,7 @@ final class LoadWorkloadFactory implements AutoCloseable {
 
     /** Registers instances that no other load replaces, and returns their lease ids. */
     long[] leases(int count) {
-        return InstancePreloader.register(target, new InstanceNameGenerator("renewed"), count);
+        return target.preload(new InstanceNameGenerator("renewed"), count);
     }
 
     /** Returns a renewal load on 256 streams, with a total of {@code messages} messages in flight. */
@@ -96,13 +97,16 @@ final class LoadWorkloadFactory implements AutoCloseable {
     }
 
     private Workload.Size size(int callers, int leasesPerMessage, ReadMode freshness) {
-        return new Workload.Size(
-                callers,
-                STREAMS,
-                leasesPerMessage,
-                SERVICES,
-                freshness,
-                testbed.plan().seed());
+        long seed = testbed.plan().seed();
+        return new Workload.Size(callers, STREAMS, leasesPerMessage, SERVICES, freshness, seed);
+    }
+
+    /** Warms up the same load on this system and on a peer, measures both in interleaved rounds, and compares them. */
+    List<PairedComparison> compareWith(
+            LoadWorkloadFactory peer, double warmUpSeconds, Function<LoadWorkloadFactory, RepeatedLoadRuns> load) {
+        List<RepeatedLoadRuns> both = List.of(load.apply(this), load.apply(peer));
+        RepeatedLoadRuns.measure(testbed.plan(), warmUpSeconds, both);
+        return both.get(0).compareWith(both.get(1));
     }
 
     @Override

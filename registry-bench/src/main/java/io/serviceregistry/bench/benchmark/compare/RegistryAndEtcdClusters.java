@@ -1,6 +1,5 @@
 package io.serviceregistry.bench.benchmark.compare;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -12,11 +11,6 @@ import java.util.function.Consumer;
  */
 record RegistryAndEtcdClusters(
         LaunchedRegistryCluster registry, BenchmarkedGrpcCluster peer, Consumer<String> progress) {
-    /** Connections to each node; enough that a single connection is not the bottleneck. */
-    static final int CONNECTIONS_PER_NODE = 2;
-
-    /** Lease TTL; longer than any benchmark, so that no lease expires. */
-    static final Duration TTL = Duration.ofHours(1);
 
     /** Returns both clusters, the registry first. */
     List<BenchmarkedGrpcCluster> both() {

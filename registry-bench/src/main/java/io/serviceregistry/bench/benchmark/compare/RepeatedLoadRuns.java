@@ -37,14 +37,9 @@ final class RepeatedLoadRuns {
         this.callers = callers;
     }
 
-    /** Warms up all series, then measures them {@linkplain #runInterleaved in interleaved rounds}. */
-    static void warmUpAndMeasure(ComparisonSettings plan, List<RepeatedLoadRuns> all) {
-        all.forEach(series -> series.warmUp(plan.firstWarmUpSeconds()));
-        runInterleaved(plan, all);
-    }
-
-    /** Runs each series once in every round, so that a change in the machine's speed affects all of them. */
-    static void runInterleaved(ComparisonSettings plan, List<RepeatedLoadRuns> all) {
+    /** Warms up all series, then runs each once in every round, so that a change in the machine's speed affects all of them. */
+    static void measure(ComparisonSettings plan, double warmUpSeconds, List<RepeatedLoadRuns> all) {
+        all.forEach(series -> series.warmUp(warmUpSeconds));
         LoadPhases phases = LoadPhases.ofSeconds(plan.warmUpSeconds(), plan.measureSeconds());
         for (int round = 0; round < plan.rounds(); round++) {
             all.forEach(series -> series.runs.add(series.run("", phases)));
@@ -65,23 +60,13 @@ final class RepeatedLoadRuns {
         long generatorBefore = ProcessCpu.micros(generator);
         LoadResult load = LoadDriver.run(callers, LoadDriver.CLOSED_LOOP, phases);
         double items = (double) Math.max(1, load.acknowledged());
-        Run run = new Run(
-                load,
-                (servers.cpuMicros() - serversBefore) / items,
-                (ProcessCpu.micros(generator) - generatorBefore) / items);
-        testbed.print(
-                "  %s, %s: %,.0f/s, p50 %.2f ms, p99 %.2f ms, CPU of the servers %.0f us, of the generator %.0f us%s"
-                        .formatted(
-                                servers.name(),
-                                name + suffix,
-                                load.itemsPerSecond(),
-                                load.percentileMillis(50),
-                                load.percentileMillis(99),
-                                run.serverCpuMicros(),
-                                run.generatorCpuMicros(),
-                                load.errors().isEmpty() ? "" : ", FAILED: " + load.errors()));
+        double serverCpu = (servers.cpuMicros() - serversBefore) / items;
+        double generatorCpu = (ProcessCpu.micros(generator) - generatorBefore) / items;
+        String failed = load.errors().isEmpty() ? "" : ", FAILED: " + load.errors();
+        testbed.print("  %s, %s: %s, CPU of the servers %.0f us, of the generator %.0f us%s"
+                .formatted(servers.name(), name + suffix, load.summary(), serverCpu, generatorCpu, failed));
         servers.awaitIdle();
-        return run;
+        return new Run(load, serverCpu, generatorCpu);
     }
 
     /** Returns the ratio of this series' server CPU time to that of another, for each round. */

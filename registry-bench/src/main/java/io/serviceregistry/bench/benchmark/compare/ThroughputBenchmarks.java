@@ -44,18 +44,14 @@ final class ThroughputBenchmarks {
             String warm = registrationsRow(MANY_CALLERS);
             for (String name : List.of(warm + ", after %.0f s of mixed load".formatted(half), warm)) {
                 mixed.forEach(series -> series.warmUp(half));
-                rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(name, MANY_CALLERS)));
+                rows.addAll(ours.compareWith(theirs, 0, driver -> driver.registrations(name, MANY_CALLERS)));
             }
             List.of(ours, theirs).forEach(driver -> driver.populate(LoadWorkloadFactory.INSTANCES - MANY_CALLERS));
             rows.add(FootprintBenchmark.residentMemory(" after the load", List.of(pair)));
-            rows.addAll(compare(plan, 0, ours, theirs, driver -> driver.registrations(registrationsRow(64), 64)));
+            rows.addAll(ours.compareWith(theirs, 0, driver -> driver.registrations(registrationsRow(64), 64)));
             // A single caller uses code paths that the batched loads have not warmed up.
-            rows.addAll(compare(
-                    plan,
-                    plan.firstWarmUpSeconds(),
-                    ours,
-                    theirs,
-                    driver -> driver.sequentialRegistrations(registrationsRow(1))));
+            rows.addAll(ours.compareWith(
+                    theirs, plan.firstWarmUpSeconds(), driver -> driver.sequentialRegistrations(registrationsRow(1))));
             if (plan.further()) {
                 rows.addAll(compareWithZooKeeper(
                         testbed, ours, driver -> driver.registrations(warm + " (beside ZooKeeper)", MANY_CALLERS)));
@@ -80,7 +76,8 @@ final class ThroughputBenchmarks {
             RepeatedLoadRuns single = ours.renewals(name, leases, messages, 1);
             RepeatedLoadRuns batched = ours.renewals("renewals, 100 a message", leases, MANY_CALLERS, LEASES_PER_BATCH);
             RepeatedLoadRuns peer = theirs.renewals(name, theirs.leases(messages), messages, 1);
-            RepeatedLoadRuns.warmUpAndMeasure(testbed.plan(), List.of(single, peer, batched));
+            RepeatedLoadRuns.measure(
+                    testbed.plan(), testbed.plan().firstWarmUpSeconds(), List.of(single, peer, batched));
             List<PairedComparison> rows = new ArrayList<>(single.compareWith(peer));
             rows.addAll(batched.compareWith(peer));
             return rows;
@@ -97,7 +94,8 @@ final class ThroughputBenchmarks {
             RepeatedLoadRuns peerLinearizable = theirs.lookups("linearizable discover", ReadMode.LINEARIZABLE);
             RepeatedLoadRuns local = ours.lookups("local discover", ReadMode.LOCAL);
             RepeatedLoadRuns peerLocal = theirs.lookups("local discover", ReadMode.LOCAL);
-            RepeatedLoadRuns.warmUpAndMeasure(plan, List.of(linearizable, peerLinearizable, local, peerLocal));
+            RepeatedLoadRuns.measure(
+                    plan, plan.firstWarmUpSeconds(), List.of(linearizable, peerLinearizable, local, peerLocal));
             List<PairedComparison> rows = new ArrayList<>(linearizable.compareWith(peerLinearizable));
             rows.addAll(local.compareWith(peerLocal));
             rows.add(PairedComparison.ofCost(
@@ -108,17 +106,12 @@ final class ThroughputBenchmarks {
             if (plan.further()) {
                 try (EchoBaselineCluster echo = EchoBaselineCluster.of(testbed, pair.registry(), ours.anyService());
                         LoadWorkloadFactory echoed = new LoadWorkloadFactory(testbed, echo)) {
-                    rows.addAll(compare(
-                            plan,
-                            plan.firstWarmUpSeconds(),
-                            ours,
-                            echoed,
-                            driver -> driver.lookups("local discover (beside an echo)", ReadMode.LOCAL)));
+                    String name = "local discover (beside an echo)";
+                    rows.addAll(ours.compareWith(
+                            echoed, plan.firstWarmUpSeconds(), each -> each.lookups(name, ReadMode.LOCAL)));
                 }
-                rows.addAll(compareWithZooKeeper(
-                        testbed,
-                        ours,
-                        driver -> driver.lookups("linearizable discover (beside ZooKeeper)", ReadMode.LINEARIZABLE)));
+                String name = "linearizable discover (beside ZooKeeper)";
+                rows.addAll(compareWithZooKeeper(testbed, ours, each -> each.lookups(name, ReadMode.LINEARIZABLE)));
             }
             return rows;
         }
@@ -134,23 +127,10 @@ final class ThroughputBenchmarks {
             return List.of();
         }
         try (ZooKeeperCluster servers = ZooKeeperCluster.start(testbed);
-                LoadWorkloadFactory theirs =
-                        new LoadWorkloadFactory(testbed, servers, new InstanceNameGenerator("service"))) {
+                var theirs = new LoadWorkloadFactory(testbed, servers, new InstanceNameGenerator("service"))) {
             theirs.populateForLookups();
-            return compare(testbed.plan(), testbed.plan().firstWarmUpSeconds(), ours, theirs, load);
+            return ours.compareWith(theirs, testbed.plan().firstWarmUpSeconds(), load);
         }
-    }
-
-    private static List<PairedComparison> compare(
-            ComparisonSettings plan,
-            double warmUpSeconds,
-            LoadWorkloadFactory ours,
-            LoadWorkloadFactory theirs,
-            Function<LoadWorkloadFactory, RepeatedLoadRuns> load) {
-        List<RepeatedLoadRuns> both = List.of(load.apply(ours), load.apply(theirs));
-        both.forEach(series -> series.warmUp(warmUpSeconds));
-        RepeatedLoadRuns.runInterleaved(plan, both);
-        return both.get(0).compareWith(both.get(1));
     }
 
     static String registrationsRow(int callers) {

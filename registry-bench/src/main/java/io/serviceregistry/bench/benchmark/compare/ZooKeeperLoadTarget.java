@@ -2,8 +2,10 @@ package io.serviceregistry.bench.benchmark.compare;
 
 import io.serviceregistry.bench.load.BenchmarkInstanceData;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
+import io.serviceregistry.bench.load.InstanceNameGenerator.Name;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.SimulatedLoadClient;
+import io.serviceregistry.bench.load.SimulatedLoadClient.Completion;
 import io.serviceregistry.testkit.Unchecked;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.apache.zookeeper.AsyncCallback.ChildrenCallback;
+import org.apache.zookeeper.AsyncCallback.MultiCallback;
+import org.apache.zookeeper.AsyncCallback.StringCallback;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
@@ -33,7 +37,7 @@ final class ZooKeeperLoadTarget implements LoadTarget {
     /** Opens the sessions and blocks until all are connected. */
     ZooKeeperLoadTarget(List<String> addresses, long seed) {
         this.seed = seed;
-        for (int i = 0; i < addresses.size() * RegistryAndEtcdClusters.CONNECTIONS_PER_NODE; i++) {
+        for (int i = 0; i < addresses.size() * BenchmarkedCluster.CONNECTIONS_PER_NODE; i++) {
             sessions.add(connect(addresses.get(i % addresses.size())));
         }
     }
@@ -53,7 +57,7 @@ final class ZooKeeperLoadTarget implements LoadTarget {
     public SimulatedLoadClient registerCaller(int index, InstanceNameGenerator names, LongConsumer leases) {
         ZooKeeper session = sessions.get(index % sessions.size());
         return completion -> {
-            InstanceNameGenerator.Name name = names.next();
+            Name name = names.next();
             if (name.number() % InstanceNameGenerator.PER_SERVICE == 0) {
                 // Create parent znodes in advance, so that a service costs one write and few registrations find it
                 // missing.
@@ -63,37 +67,25 @@ final class ZooKeeperLoadTarget implements LoadTarget {
         };
     }
 
-    private static void register(
-            ZooKeeper session,
-            InstanceNameGenerator.Name name,
-            LongConsumer leases,
-            SimulatedLoadClient.Completion completion) {
-        session.create(
-                '/' + name.service() + '/' + name.id(),
-                BenchmarkInstanceData.of(name).build().toByteArray(),
-                Ids.OPEN_ACL_UNSAFE,
-                CreateMode.EPHEMERAL,
-                (code, path, context, created) -> {
-                    if (Code.get(code) == Code.NONODE) {
-                        createService(session, name.service());
-                        register(session, name, leases, completion);
-                    } else if (checkOk(code, completion)) {
-                        leases.accept(session.getSessionId());
-                        completion.onSuccess(1);
-                    }
-                },
-                null);
+    private static void register(ZooKeeper session, Name name, LongConsumer leases, Completion completion) {
+        StringCallback onCreated = (code, path, context, created) -> {
+            if (Code.get(code) == Code.NONODE) {
+                createService(session, name.service());
+                register(session, name, leases, completion);
+            } else if (checkOk(code, completion)) {
+                leases.accept(session.getSessionId());
+                completion.onSuccess(1);
+            }
+        };
+        byte[] data = BenchmarkInstanceData.of(name).build().toByteArray();
+        String node = '/' + name.service() + '/' + name.id();
+        session.create(node, data, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL, onCreated, null);
     }
 
     /** Creates the znode of a service without waiting for the result, because a session's requests are applied in order. */
     private static void createService(ZooKeeper session, String service) {
-        session.create(
-                '/' + service,
-                new byte[0],
-                Ids.OPEN_ACL_UNSAFE,
-                CreateMode.PERSISTENT,
-                (code, path, context, created) -> {},
-                null);
+        StringCallback ignore = (code, path, context, created) -> {};
+        session.create('/' + service, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, ignore, null);
     }
 
     @Override
@@ -116,34 +108,27 @@ final class ZooKeeperLoadTarget implements LoadTarget {
             }
             ChildrenCallback onChildren = (code, path, context, ids) -> {
                 if (checkOk(code, completion)) {
-                    read(
-                            session,
-                            ids.stream()
-                                    .map(id -> Op.getData(service + '/' + id))
-                                    .toList(),
-                            completion);
+                    read(session, service, ids, completion);
                 }
             };
             session.getChildren(service, false, onChildren, null);
         };
     }
 
-    private static void read(ZooKeeper session, List<Op> instances, SimulatedLoadClient.Completion completion) {
-        if (instances.size() != InstanceNameGenerator.PER_SERVICE) {
+    private static void read(ZooKeeper session, String service, List<String> ids, Completion completion) {
+        if (ids.size() != InstanceNameGenerator.PER_SERVICE) {
             completion.onFailure("INSTANCES_MISSING");
             return;
         }
-        session.multi(
-                instances,
-                (code, path, context, results) -> {
-                    if (checkOk(code, completion)) {
-                        completion.onSuccess(1);
-                    }
-                },
-                null);
+        MultiCallback onRead = (code, path, context, results) -> {
+            if (checkOk(code, completion)) {
+                completion.onSuccess(1);
+            }
+        };
+        session.multi(ids.stream().map(id -> Op.getData(service + '/' + id)).toList(), onRead, null);
     }
 
-    private static boolean checkOk(int code, SimulatedLoadClient.Completion completion) {
+    private static boolean checkOk(int code, Completion completion) {
         if (Code.get(code) != Code.OK) {
             completion.onFailure(Code.get(code).name());
         }

@@ -22,10 +22,8 @@ record BenchmarkedHttpServers(List<ServerProcess> processes, List<Integer> ports
     static final int WRITERS = 64;
 
     static BenchmarkedHttpServers of(RegistryCluster cluster, EventLoop loop) {
-        return new BenchmarkedHttpServers(
-                cluster.ids().stream().map(cluster::process).toList(),
-                cluster.ids().stream().map(cluster::httpPort).toList(),
-                loop);
+        List<Integer> ports = cluster.ids().stream().map(cluster::httpPort).toList();
+        return new BenchmarkedHttpServers(cluster.processes(), ports, loop);
     }
 
     HttpClientConnection connect(int client) {
@@ -53,32 +51,27 @@ record BenchmarkedHttpServers(List<ServerProcess> processes, List<Integer> ports
     void sendToEach(Request request) {
         for (int server = 0; server < ports.size(); server++) {
             HttpClientConnection connection = connect(server);
+            Runnable attempt = () -> {
+                processes.forEach(ServerProcess::requireAlive);
+                connection.send(request).join();
+            };
             Polling.retry(
                     "send " + request.path(),
                     Polling.TIMEOUT,
                     Duration.ofMillis(200),
                     CompletionException.class,
-                    () -> {
-                        processes.forEach(ServerProcess::requireAlive);
-                        connection.send(request).join();
-                    });
+                    attempt);
         }
     }
 
     /** Waits for {@code delay}, then measures the CPU usage of each process for {@code time}, and returns it in percent of one core. */
     List<Double> cpuPercent(Duration delay, Duration time) {
         Polling.sleep(delay);
-        long[] before = cpuMicros();
+        long[] before = ProcessCpu.micros(processes);
         Polling.sleep(time);
-        long[] after = cpuMicros();
+        long[] after = ProcessCpu.micros(processes);
         return IntStream.range(0, after.length)
                 .mapToObj(i -> 100.0 * (after[i] - before[i]) / TimeUnit.MICROSECONDS.convert(time))
                 .toList();
-    }
-
-    private long[] cpuMicros() {
-        return processes.stream()
-                .mapToLong(each -> ProcessCpu.micros(each.pid()))
-                .toArray();
     }
 }

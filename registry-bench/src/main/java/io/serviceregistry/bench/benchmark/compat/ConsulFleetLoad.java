@@ -53,9 +53,8 @@ final class ConsulFleetLoad {
         results.add("registration", changes.join());
         Polling.until(CATCH_UP_TIMEOUT, () -> pollers.stream().noneMatch(Poller::isBehind));
         Duration idle = phases.measure().dividedBy(IDLE_FRACTION);
-        results.add(
-                "CPU while nothing changes, % of a core",
-                SimulatedFleetResults.sum(servers.cpuPercent(Duration.ZERO, idle)));
+        List<Double> idleCpu = servers.cpuPercent(Duration.ZERO, idle);
+        results.add("CPU while nothing changes, % of a core", SimulatedFleetResults.sum(idleCpu));
         LatencyHistogram.Summary summary = propagation.summary();
         results.add("changes told", (double) summary.count());
         results.add(summary.name() + ", p50, ms", summary.p50Millis());

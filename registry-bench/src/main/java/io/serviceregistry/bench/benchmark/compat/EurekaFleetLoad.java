@@ -46,8 +46,8 @@ record EurekaFleetLoad(SimulatedFleetSettings fleet, BenchmarkedHttpServers serv
         var heartbeats = start(fleet.clients(), fleet.instances() / INTERVAL_SECONDS, this::heartbeat);
         var changes = start(BenchmarkedHttpServers.WRITERS, fleet.changesPerSecond(), this::change);
         SimulatedFleetResults results = new SimulatedFleetResults();
-        results.addCpu(
-                servers.cpuPercent(fleet.phases().warmUp(), fleet.phases().measure()));
+        var phases = fleet.phases();
+        results.addCpu(servers.cpuPercent(phases.warmUp(), phases.measure()));
         results.add("fetch", fetches.join());
         results.add("heartbeat", heartbeats.join());
         results.add("registration", changes.join());
@@ -71,11 +71,8 @@ record EurekaFleetLoad(SimulatedFleetSettings fleet, BenchmarkedHttpServers serv
     }
 
     private Request registration(int instance) {
-        String body = REGISTRATION.formatted(
-                BenchmarkInstanceData.address(instance),
-                fleet.service(instance),
-                app(instance),
-                System.currentTimeMillis());
+        String host = BenchmarkInstanceData.address(instance);
+        String body = REGISTRATION.formatted(host, fleet.service(instance), app(instance), System.currentTimeMillis());
         return new Request("POST", "/eureka/apps/" + app(instance), body);
     }
 

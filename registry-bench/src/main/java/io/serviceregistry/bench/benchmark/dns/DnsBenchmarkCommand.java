@@ -53,13 +53,12 @@ public final class DnsBenchmarkCommand extends BenchmarkCommand {
                 rate >= 1 && services >= 1 && instances >= 1 && seconds >= 1,
                 "--rate, --services, --instances and --seconds must be 1 or more");
         print(environment().text());
-        InetSocketAddress address = new InetSocketAddress(
-                InetAddress.getLoopbackAddress(), PortAllocator.find(1).get(0));
-        RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), "").withDns(NODE, address.getPort());
-        DnsLoadGenerator load = new DnsLoadGenerator(
-                address,
-                IntStream.range(0, services).mapToObj(i -> "service-" + i).toList(),
-                instances);
+        int port = PortAllocator.find(1).get(0);
+        RegistryCluster cluster = newCluster(3, nodeWithFixedHeap(), "").withDns(NODE, port);
+        List<String> names =
+                IntStream.range(0, services).mapToObj(i -> "service-" + i).toList();
+        var load =
+                new DnsLoadGenerator(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), names, instances);
         return runOn(cluster, () -> {
             try (RegistryClient client =
                     cluster.client().callDeadline(Duration.ofMinutes(1)).build()) {

@@ -15,8 +15,10 @@ import java.util.stream.Stream;
 /**
  * Sends DNS queries over UDP at a fixed rate, alternating between A and SRV. Latency is measured from the scheduled send time, so a delayed
  * sender does not hide slow responses. One thread sends and receives.
+ *
+ * @param records the number of answer records in a correct response, unless it is marked as truncated
  */
-final class DnsLoadGenerator {
+record DnsLoadGenerator(InetSocketAddress node, List<String> services, int records) {
     private static final long SECOND_NANOS = 1_000_000_000;
     private static final int IDS = 1 << 16;
     private static final short A = 1;
@@ -33,20 +35,10 @@ final class DnsLoadGenerator {
     /** The result of a DNS load run. Queries with neither a correct nor a wrong response were lost. */
     record Result(long sent, long correct, long wrong, LatencyHistogram latency) {}
 
-    private final InetSocketAddress node;
-    private final List<ByteBuffer> queries;
-    private final int records;
-
-    /** Creates a load in which a response is correct if it has exactly {@code records} answer records or is marked as truncated. */
-    DnsLoadGenerator(InetSocketAddress node, List<String> services, int records) {
-        this.node = node;
-        this.queries = services.stream()
+    Result run(int rate, int seconds) throws IOException {
+        List<ByteBuffer> queries = services.stream()
                 .flatMap(service -> Stream.of(query(service, A), query(service, SRV)))
                 .toList();
-        this.records = records;
-    }
-
-    Result run(int rate, int seconds) throws IOException {
         try (DatagramChannel socket = DatagramChannel.open()) {
             socket.setOption(StandardSocketOptions.SO_RCVBUF, 4 << 20)
                     .connect(node)

@@ -25,8 +25,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -84,7 +84,7 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
             await("the feature level of probes", () -> cluster.status("n1").getFeatureLevel() >= PROBE_FEATURE_LEVEL);
             try (ProbeTargetServer services = new ProbeTargetServer()) {
                 if (agent) {
-                    try (ServerProcess process = startAgent(cluster, services, runDirectory())) {
+                    try (ServerProcess process = startAgent(cluster, services)) {
                         measure(cluster, services, List.of(process));
                     }
                 } else if (freeze) {
@@ -92,10 +92,7 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
                     freezeAll(cluster, services);
                 } else {
                     register(cluster, services);
-                    measure(
-                            cluster,
-                            services,
-                            cluster.ids().stream().map(cluster::process).toList());
+                    measure(cluster, services, cluster.processes());
                     killOne(cluster, services);
                 }
             }
@@ -106,14 +103,11 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
 
     private void register(RegistryCluster cluster, ProbeTargetServer services) {
         try (GrpcChannels channels = new GrpcChannels(List.of(cluster.address("n1")), 1)) {
-            List<SimulatedLoadClient> callers = SimulatedLoadClient.copies(
-                    MAX_IN_FLIGHT,
-                    call -> UnaryCalls.start(
-                            channels.forIndex(0)
-                                    .newCall(
-                                            RegistrationServiceGrpc.getRegisterMethod(),
-                                            CallOptions.DEFAULT.withDeadlineAfter(CALL_DEADLINE)),
-                            registration(call.number(), services)));
+            List<SimulatedLoadClient> callers = SimulatedLoadClient.copies(MAX_IN_FLIGHT, call -> {
+                CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_DEADLINE);
+                var register = channels.forIndex(0).newCall(RegistrationServiceGrpc.getRegisterMethod(), options);
+                return UnaryCalls.start(register, registration(call.number(), services));
+            });
             LoadDriver.preload(callers, checks);
         }
     }
@@ -132,8 +126,8 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
         return RegisterRequest.newBuilder().setInstance(instance).build();
     }
 
-    private ServerProcess startAgent(RegistryCluster cluster, ProbeTargetServer services, Path directory)
-            throws IOException {
+    private ServerProcess startAgent(RegistryCluster cluster, ProbeTargetServer services) throws IOException {
+        Path directory = runDirectory();
         String yaml = IntStream.range(0, checks)
                 .mapToObj(i -> "  - {service: s%s, endpoint: '%s', checks: [{http: /%s, interval: %ss}]}\n"
                         .formatted(i, services.endpoint(), i, INTERVAL.toSeconds()))
@@ -141,36 +135,27 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
         String file =
                 Files.writeString(directory.resolve("services.yaml"), yaml).toString();
         String program = checkout.resolve("registry-cli/bin/registryctl").toString();
-        return ServerProcess.start(
-                "the agent",
-                List.of(program, "--address", cluster.address("n1"), "agent", "--config", file),
-                directory,
-                directory.resolve("agent.log"));
+        List<String> command = List.of(program, "--address", cluster.address("n1"), "agent", "--config", file);
+        return ServerProcess.start("the agent", command, directory, directory.resolve("agent.log"));
     }
 
     private void measure(RegistryCluster cluster, ProbeTargetServer services, List<ServerProcess> checkers) {
         awaitHealthy(cluster, checks);
         Polling.sleep(INTERVAL); // Lets each check settle into its slot in the interval.
         long revision = revision(cluster);
-        Map<ServerProcess, Long> cpu =
-                checkers.stream().collect(Collectors.toMap(each -> each, each -> ProcessCpu.micros(each.pid())));
+        long[] cpu = ProcessCpu.micros(checkers);
         LongSummaryStatistics perSecond = new LongSummaryStatistics();
         for (int second = 0; second < seconds; second++) {
             long before = services.probes();
             Polling.sleep(Duration.ofSeconds(1));
             perSecond.accept(services.probes() - before);
         }
-        row(
-                "CPU of each checker",
-                "% of a core",
-                checkers.stream()
-                        .mapToDouble(
-                                each -> (ProcessCpu.micros(each.pid()) - cpu.getOrDefault(each, 0L)) / 1e4 / seconds));
+        long[] cpuAfter = ProcessCpu.micros(checkers);
+        var usedMicros = IntStream.range(0, cpu.length).mapToDouble(i -> cpuAfter[i] - cpu[i]);
+        row("CPU of each checker", "% of a core", usedMicros.map(micros -> micros / 1e4 / seconds));
         row("resident memory", "MiB", checkers.stream().mapToDouble(each -> each.residentBytes() / MIB));
-        row(
-                "probes in a second: least, mean, most",
-                "",
-                DoubleStream.of((double) perSecond.getMin(), perSecond.getAverage(), (double) perSecond.getMax()));
+        var probes = DoubleStream.of((double) perSecond.getMin(), perSecond.getAverage(), (double) perSecond.getMax());
+        row("probes in a second: least, mean, most", "", probes);
         table.row("changes meanwhile", "", revision(cluster) - revision);
     }
 
@@ -200,12 +185,9 @@ public final class HealthCheckBenchmarkCommand extends BenchmarkCommand {
         try (RegistryClient client =
                 cluster.client().callDeadline(CALL_DEADLINE).build()) {
             ServicesQuery all = ServicesQuery.of("default");
-            await(
-                    instances + " healthy instances",
-                    () -> client.allServices(all)
-                                    .mapToInt(ServiceSummary::healthy)
-                                    .sum()
-                            == instances);
+            IntSupplier healthy = () ->
+                    client.allServices(all).mapToInt(ServiceSummary::healthy).sum();
+            await(instances + " healthy instances", () -> healthy.getAsInt() == instances);
         }
     }
 

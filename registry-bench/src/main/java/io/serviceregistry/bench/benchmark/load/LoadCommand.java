@@ -93,8 +93,7 @@ public final class LoadCommand extends BenchmarkCommand {
     public Integer call() {
         Workload.Size size = load.size(streams, services);
         LoadPhases phases = phaseOptions.get();
-        InstanceNameGenerator names =
-                new InstanceNameGenerator("load-" + Long.toString(System.currentTimeMillis(), 36));
+        var names = new InstanceNameGenerator("load-" + Long.toString(System.currentTimeMillis(), 36));
         try (LoadTarget target = new RegistryLoadTarget(
                 addresses, credentials(), connections, Duration.ofSeconds(ttlSeconds), Duration.ZERO, size.seed())) {
             LoadResult result = LoadDriver.run(workload.prepare(target, size, names), rate, phases);

@@ -10,8 +10,7 @@ import java.util.Map;
 record LoadReport(String name, LoadResult result) {
     /** Returns a one-row table, followed by a line for each error reason. */
     String text() {
-        ResultTable table =
-                new ResultTable("workload", "items/s", "calls/s", "p50 ms", "p90", "p99", "p99.9", "max", "errors");
+        var table = new ResultTable("workload", "items/s", "calls/s", "p50 ms", "p90", "p99", "p99.9", "max", "errors");
         table.row(
                 name,
                 result.itemsPerSecond(),

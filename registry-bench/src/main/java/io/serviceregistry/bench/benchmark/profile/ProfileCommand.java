@@ -55,12 +55,7 @@ public final class ProfileCommand extends BenchmarkCommand {
                 LoadResult result = LoadDriver.run(
                         callers, LoadDriver.CLOSED_LOOP, new LoadPhases(Duration.ofSeconds(1), phases.measure()));
                 cluster.ids().forEach(id -> cluster.jcmd(id).stopRecording(recording(id)));
-                println("%,.0f/s, p50 %.2f ms, p99 %.2f ms, errors %s"
-                        .formatted(
-                                result.itemsPerSecond(),
-                                result.percentileMillis(50),
-                                result.percentileMillis(99),
-                                result.errors()));
+                println(result.summary() + ", errors " + result.errors());
             }
             for (RaftRoleSnapshot.Node each : nodes) {
                 println("== " + each.id() + ", " + each.role() + ": " + recording(each.id()));

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import jdk.jfr.consumer.RecordedEvent;
@@ -22,7 +23,7 @@ import jdk.jfr.consumer.RecordingFile;
 final class RecordingSummary {
     private static final String PROJECT_PREFIX = "io.serviceregistry.";
 
-    private final Map<String, Map<String, Long>> sums = new LinkedHashMap<>();
+    private final Map<String, Map<String, Long>> sums = new TreeMap<>();
 
     private RecordingSummary() {}
 
@@ -39,10 +40,9 @@ final class RecordingSummary {
     }
 
     private void add(RecordedEvent event) {
-        if (event.getStackTrace() == null) {
-            return;
-        }
-        List<RecordedFrame> frames = event.getStackTrace().getFrames();
+        List<RecordedFrame> frames = event.getStackTrace() == null
+                ? List.of()
+                : event.getStackTrace().getFrames();
         if (frames.isEmpty()) {
             return;
         }
@@ -58,8 +58,7 @@ final class RecordingSummary {
                 add("allocation by innermost own method, or library", attributedFrame(frames), weight);
                 add("allocation by class", event.getClass("objectClass").getName(), weight);
             }
-            default -> {
-            }
+            default -> {}
         }
     }
 
@@ -100,7 +99,6 @@ final class RecordingSummary {
     /** Returns the top {@code rows} entries of each aggregation, with their percentages. */
     String text(int rows) {
         return sums.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
                 .map(table -> table(table.getKey(), table.getValue(), rows))
                 .collect(Collectors.joining("\n"));
     }

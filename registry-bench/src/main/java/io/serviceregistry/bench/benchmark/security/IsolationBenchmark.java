@@ -58,15 +58,11 @@ final class IsolationBenchmark {
             try (LoadTarget greedy = SecurityBenchmarkContext.target(
                     List.of(cluster.address(bystanders.leader)),
                     cluster.credentials().withToken(token.text()))) {
+                var modest = OpenLoopCallerGroup.ofEachKind(greedy, "modest", context.budget());
+                var excessive = OpenLoopCallerGroup.ofEachKind(greedy, "greedy", OVERLOAD_FACTOR * context.budget());
                 bystanders.measure(List.of(
-                        new Disturbance(
-                                "caller at its budget",
-                                OpenLoopCallerGroup.ofEachKind(greedy, "modest", context.budget()),
-                                SecurityBenchmarkContext::outcomes),
-                        new Disturbance(
-                                "greedy caller",
-                                OpenLoopCallerGroup.ofEachKind(greedy, "greedy", OVERLOAD_FACTOR * context.budget()),
-                                SecurityBenchmarkContext::outcomes)));
+                        new Disturbance("caller at its budget", modest, SecurityBenchmarkContext::outcomes),
+                        new Disturbance("greedy caller", excessive, SecurityBenchmarkContext::outcomes)));
             }
         }
     }
@@ -100,18 +96,12 @@ final class IsolationBenchmark {
             long losses = kept.losses();
 
             report(baseline, disturbances, context.runInterleaved(conditions, this::run));
-            context.print("leases lost: %d of %d; new terms: %d"
-                    .formatted(
-                            kept.losses() - losses,
-                            LEASES,
-                            cluster.status(leader).getTerm() - term));
+            long terms = cluster.status(leader).getTerm() - term;
+            context.print("leases lost: %d of %d; new terms: %d".formatted(kept.losses() - losses, LEASES, terms));
+            long heapAfter = jvm.heapBytesInUse();
             context.print(
                     "leader's heap after a collection: %d MiB before, %d MiB after; resident after each run: %d to %d MiB%n"
-                            .formatted(
-                                    heap >> 20,
-                                    jvm.heapBytesInUse() >> 20,
-                                    resident.getMin() >> 20,
-                                    resident.getMax() >> 20));
+                            .formatted(heap >> 20, heapAfter >> 20, resident.getMin() >> 20, resident.getMax() >> 20));
         }
     }
 
@@ -142,11 +132,8 @@ final class IsolationBenchmark {
             context.print(name + ": " + disturbances.get(i).outcomeSummary().apply(own) + ", others: "
                     + SecurityBenchmarkContext.outcomes(others));
             for (int kind = 0; kind < baseline.size(); kind++) {
-                comparisons.add(PairedComparison.ofCost(
-                        name + ": others' " + baseline.get(kind).name() + ", p99",
-                        "ms",
-                        p99(runs.get(0), kind),
-                        p99(with, kind)));
+                String row = name + ": others' " + baseline.get(kind).name() + ", p99";
+                comparisons.add(PairedComparison.ofCost(row, "ms", p99(runs.get(0), kind), p99(with, kind)));
             }
         }
         context.print(PairedComparison.table(comparisons, "without", "with"));

@@ -46,10 +46,9 @@ final class LimitViolatingClient implements SimulatedLoadClient {
     }
 
     OpenLoopCallerGroup traffic() {
+        String name = violation.name().toLowerCase(Locale.ROOT).replace('_', ' ');
         return new OpenLoopCallerGroup(
-                violation.name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                Collections.nCopies(OpenLoopCallerGroup.CALLERS, this),
-                violation.perSecond);
+                name, Collections.nCopies(OpenLoopCallerGroup.CALLERS, this), violation.perSecond);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.serviceregistry.bench.benchmark.security;
 
 import io.serviceregistry.bench.load.InstanceNameGenerator;
-import io.serviceregistry.bench.load.InstancePreloader;
 import io.serviceregistry.bench.load.LoadTarget;
 import io.serviceregistry.bench.load.LoadTarget.ReadMode;
 import io.serviceregistry.bench.load.SimulatedLoadClient;
@@ -20,7 +19,7 @@ record OpenLoopCallerGroup(String name, List<SimulatedLoadClient> callers, doubl
     static List<OpenLoopCallerGroup> ofEachKind(LoadTarget target, String name, double perSecond) {
         InstanceNameGenerator names = new InstanceNameGenerator(name);
         // Few enough to fit a low rate limit.
-        long[] few = InstancePreloader.register(target, names, InstanceNameGenerator.PER_SERVICE);
+        long[] few = target.preload(names, InstanceNameGenerator.PER_SERVICE);
         long[] leases =
                 IntStream.range(0, CALLERS).mapToLong(i -> few[i % few.length]).toArray();
         Workload.Size size = new Workload.Size(CALLERS, 12, 1, 1, ReadMode.LINEARIZABLE, 1);

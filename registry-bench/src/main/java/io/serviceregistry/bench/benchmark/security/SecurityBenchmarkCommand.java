@@ -56,8 +56,7 @@ public final class SecurityBenchmarkCommand extends BenchmarkCommand {
         Path directory = runDirectory();
         NodeJvmCommand java =
                 node.withFlags(List.of("-Xms256m", "-Xmx1g", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError"));
-        SecurityBenchmarkContext context =
-                new SecurityBenchmarkContext(java, directory, rounds, phases.get(), budget, this::println);
+        var context = new SecurityBenchmarkContext(java, directory, rounds, phases.get(), budget, this::println);
         println(environment().text());
         for (Part part : EnumSet.copyOf(parts)) {
             println(part.name());

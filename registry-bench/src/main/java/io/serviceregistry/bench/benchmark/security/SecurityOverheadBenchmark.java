@@ -45,11 +45,8 @@ final class SecurityOverheadBenchmark {
             List<PairedComparison> comparisons = new ArrayList<>();
             for (Scenario scenario : SCENARIOS) {
                 List<List<LoadResult>> runs = run(context, scenario, clusters);
-                context.print(scenario.name() + ": "
-                        + runs.stream()
-                                .map(List::stream)
-                                .map(SecurityBenchmarkContext::outcomes)
-                                .toList());
+                var outcomes = runs.stream().map(List::stream).map(SecurityBenchmarkContext::outcomes);
+                context.print(scenario.name() + ": " + outcomes.toList());
                 comparisons.add(compare(scenario.name() + ", TLS", runs.get(1), runs.get(0)));
                 comparisons.add(compare(scenario.name() + ", TLS and rights", runs.get(2), runs.get(0)));
             }
@@ -72,11 +69,10 @@ final class SecurityOverheadBenchmark {
     }
 
     private static PairedComparison compare(String name, List<LoadResult> secure, List<LoadResult> plain) {
-        return new PairedComparison(
-                name,
-                "1/s",
-                Direction.MORE,
-                secure.stream().map(LoadResult::itemsPerSecond).toList(),
-                plain.stream().map(LoadResult::itemsPerSecond).toList());
+        return new PairedComparison(name, "1/s", Direction.MORE, rates(secure), rates(plain));
+    }
+
+    private static List<Double> rates(List<LoadResult> runs) {
+        return runs.stream().map(LoadResult::itemsPerSecond).toList();
     }
 }

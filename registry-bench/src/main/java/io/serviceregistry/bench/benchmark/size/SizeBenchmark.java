@@ -3,7 +3,6 @@ package io.serviceregistry.bench.benchmark.size;
 import io.serviceregistry.bench.benchmark.size.SnapshotDurationPoller.Snapshot;
 import io.serviceregistry.bench.cluster.RegistryCluster;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
-import io.serviceregistry.bench.load.InstancePreloader;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
@@ -75,7 +74,7 @@ final class SizeBenchmark {
         progress.accept("registering %,d instances".formatted(instances));
         long start = System.nanoTime();
         try (RegistryLoadTarget target = new RegistryLoadTarget(cluster.addresses(), CONNECTIONS_PER_NODE, TTL, 1)) {
-            long[] leases = InstancePreloader.register(target, new InstanceNameGenerator(PREFIX), instances);
+            long[] leases = target.preload(new InstanceNameGenerator(PREFIX), instances);
             row("registered", "/s", instances / seconds(start));
             renew(target, leases);
         }
@@ -85,21 +84,16 @@ final class SizeBenchmark {
     private void renew(RegistryLoadTarget target, long[] leases) {
         int perMessage = Math.min(100, leases.length);
         int messages = leases.length / perMessage;
-        List<SimulatedLoadClient> callers = Workload.RENEW.callers(
-                target,
-                new Workload.Size(messages, 256, perMessage, 1, LoadTarget.ReadMode.LOCAL, 1),
-                new InstanceNameGenerator(PREFIX),
-                leases);
+        var size = new Workload.Size(messages, 256, perMessage, 1, LoadTarget.ReadMode.LOCAL, 1);
+        var callers = Workload.RENEW.callers(target, size, new InstanceNameGenerator(PREFIX), leases);
         LoadPhases round = LoadPhases.ofSeconds(0, RENEW_SECONDS);
         LoadDriver.run(callers, messages / RENEW_SECONDS, round);
         String leader = leader();
         long before = cluster.cpuMicros(leader);
         long start = System.nanoTime();
         LoadResult renewed = LoadDriver.run(callers, messages / RENEW_SECONDS, round);
-        row(
-                "CPU of the leader while all are renewed every 10 s",
-                "% of a core",
-                (cluster.cpuMicros(leader) - before) / 1e4 / seconds(start));
+        double cpu = (cluster.cpuMicros(leader) - before) / 1e4 / seconds(start);
+        row("CPU of the leader while all are renewed every 10 s", "% of a core", cpu);
         row("renewed", "/s", renewed.items() / seconds(start));
     }
 

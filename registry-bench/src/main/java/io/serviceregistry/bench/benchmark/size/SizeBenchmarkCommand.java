@@ -15,8 +15,7 @@ import picocli.CommandLine.Option;
         description = {
             "Starts three nodes, registers a large number of instances, and measures heap usage,"
                     + " snapshots and their effect on write latency,",
-            "restart time, and the catch-up time of an empty node. The nodes and the load generator"
-                    + " share the machine."
+            "restart time, and the catch-up time of an empty node. The nodes and the load generator share the machine."
         })
 public final class SizeBenchmarkCommand extends BenchmarkCommand {
     /** Sets a snapshot interval, so that a snapshot is taken during the write load even if it produces few log entries. */

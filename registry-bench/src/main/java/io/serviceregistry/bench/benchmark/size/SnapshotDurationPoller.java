@@ -1,15 +1,10 @@
 package io.serviceregistry.bench.benchmark.size;
 
 import io.serviceregistry.testkit.Polling;
-import io.serviceregistry.testkit.Unchecked;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -33,42 +28,26 @@ record SnapshotDurationPoller(Path dataDirectory) {
     }
 
     private boolean isWriting() {
-        return files().stream().anyMatch(file -> name(file).endsWith(".unfinished"));
+        return files().anyMatch(file -> file.getName().endsWith(".unfinished"));
     }
 
     private long newestBytes() {
-        return files().stream()
-                .filter(file -> name(file).matches("snapshot\\.\\d+_\\d+"))
+        return files().filter(file -> file.getName().matches("snapshot\\.\\d+_\\d+"))
                 .max(Comparator.comparingLong(SnapshotDurationPoller::index))
-                .map(file -> Unchecked.get(() -> Files.size(file)))
+                .map(File::length)
                 .orElseThrow(() -> new IllegalStateException("no snapshot in " + dataDirectory));
     }
 
-    private static long index(Path snapshot) {
-        return Long.parseLong(name(snapshot).substring(name(snapshot).indexOf('_') + 1));
+    private static long index(File snapshot) {
+        return Long.parseLong(snapshot.getName().substring(snapshot.getName().indexOf('_') + 1));
     }
 
-    private static String name(Path file) {
-        return String.valueOf(file.getFileName());
+    private Stream<File> files() {
+        return list(dataDirectory.resolve("raft").toFile()).flatMap(group -> list(new File(group, "sm")));
     }
 
-    private List<Path> files() {
-        return list(dataDirectory.resolve("raft")).stream()
-                .flatMap(group -> list(group.resolve("sm")).stream())
-                .toList();
-    }
-
-    private static List<Path> list(Path folder) {
-        if (!Files.isDirectory(folder)) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.toList();
-        } catch (NoSuchFileException e) {
-            return List.of();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private static Stream<File> list(File folder) {
+        return Stream.ofNullable(folder.listFiles()).flatMap(Stream::of);
     }
 
     private static void await(BooleanSupplier condition) {

@@ -9,8 +9,6 @@ import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.InstanceSpec;
-import io.serviceregistry.proto.v1.LeasePolicy;
-import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.time.Duration;
@@ -21,28 +19,19 @@ import java.util.concurrent.CompletableFuture;
  * An asynchronous client for the instances of one namespace, with one connection per node and an explicit node for each call. Calls
  * complete on the connection's event loop.
  */
-final class AsyncBenchmarkClient implements AutoCloseable {
-    private final List<Node> nodes;
-    private final String namespace;
-    private final GrpcChannels channels;
-
+record AsyncBenchmarkClient(List<Node> nodes, String namespace, GrpcChannels channels) implements AutoCloseable {
     /** Creates a client whose methods identify a node by its index in {@code nodes}. */
     AsyncBenchmarkClient(List<Node> nodes, String namespace) {
-        this.nodes = List.copyOf(nodes);
-        this.namespace = namespace;
-        this.channels = new GrpcChannels(nodes.stream().map(Node::address).toList(), 1);
-    }
-
-    List<Node> nodes() {
-        return nodes;
+        this(
+                nodes,
+                namespace,
+                new GrpcChannels(nodes.stream().map(Node::address).toList(), 1));
     }
 
     /** Returns a registration request. It has no request id because it is never retried. */
     RegisterRequest registration(InstanceNameGenerator.Name name, Duration ttl, Duration removeAfter) {
-        InstanceSpec.Builder instance = BenchmarkInstanceData.of(name)
-                .setLease(LeasePolicy.newBuilder()
-                        .setTtlMillis(ttl.toMillis())
-                        .setRemoveAfterMillis(removeAfter.toMillis()));
+        InstanceSpec.Builder instance = BenchmarkInstanceData.of(name);
+        instance.getLeaseBuilder().setTtlMillis(ttl.toMillis()).setRemoveAfterMillis(removeAfter.toMillis());
         instance.getKeyBuilder().setNamespace(namespace);
         return RegisterRequest.newBuilder().setInstance(instance).build();
     }
@@ -53,12 +42,9 @@ final class AsyncBenchmarkClient implements AutoCloseable {
 
     /** Looks up the instance's service on a node, and reports whether the response contains the instance. */
     CompletableFuture<Boolean> lookUp(int node, InstanceNameGenerator.Name name, Consistency consistency) {
-        DiscoverRequest request = DiscoverRequest.newBuilder()
-                .setNamespace(namespace)
-                .setService(name.service())
-                .setRead(ReadOptions.newBuilder().setConsistency(consistency))
-                .build();
-        return UnaryCalls.start(channels.forIndex(node), DiscoveryServiceGrpc.getDiscoverMethod(), request)
+        var request = DiscoverRequest.newBuilder().setNamespace(namespace).setService(name.service());
+        request.getReadBuilder().setConsistency(consistency);
+        return UnaryCalls.start(channels.forIndex(node), DiscoveryServiceGrpc.getDiscoverMethod(), request.build())
                 .thenApply(response -> response.getInstancesList().stream()
                         .anyMatch(instance ->
                                 instance.getSpec().getKey().getInstanceId().equals(name.id())));

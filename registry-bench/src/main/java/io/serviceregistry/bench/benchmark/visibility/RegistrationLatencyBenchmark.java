@@ -2,6 +2,7 @@ package io.serviceregistry.bench.benchmark.visibility;
 
 import io.serviceregistry.bench.cluster.RaftRoleSnapshot.Node;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
+import io.serviceregistry.bench.load.InstanceNameGenerator.Name;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.report.LatencyHistogram;
@@ -70,8 +71,7 @@ final class RegistrationLatencyBenchmark {
     void run(EchoBaseline echo) {
         List<SimulatedLoadClient> callers = SimulatedLoadClient.copies(VisibilityBenchmarkSettings.CALLERS, turn -> {
             long number = turn.number() / 2;
-            var name = new InstanceNameGenerator.Name(
-                    "visible-" + number / InstanceNameGenerator.PER_SERVICE, "i-" + number, number);
+            var name = new Name("visible-" + number / InstanceNameGenerator.PER_SERVICE, "i-" + number, number);
             RegisterRequest request = client.registration(name, TTL, REMOVE_AFTER);
             long sent = System.nanoTime();
             if (turn.number() % 2 == 1) {
@@ -83,7 +83,7 @@ final class RegistrationLatencyBenchmark {
         LoadDriver.runCalls(callers, 2 * plan.callsPerSecond(), 2 * plan.calls());
     }
 
-    private CompletableFuture<?> register(InstanceNameGenerator.Name name, RegisterRequest request, long sent) {
+    private CompletableFuture<?> register(Name name, RegisterRequest request, long sent) {
         int node = (int) (name.number() % client.nodes().size());
         joined.expect(name.id(), sent, name.number() >= plan.warmUpCalls());
         List<CompletableFuture<?>> calls = new ArrayList<>();
@@ -100,7 +100,7 @@ final class RegistrationLatencyBenchmark {
         return CompletableFuture.allOf(calls.stream().map(errors::track).toArray(CompletableFuture<?>[]::new));
     }
 
-    private CompletableFuture<Void> read(InstanceNameGenerator.Name name, long sentNanos) {
+    private CompletableFuture<Void> read(Name name, long sentNanos) {
         int follower = followers.get((int) (name.number() % followers.size()));
         long start = System.nanoTime();
         return client.lookUp(follower, name, Consistency.CONSISTENCY_LINEARIZABLE)
@@ -117,7 +117,7 @@ final class RegistrationLatencyBenchmark {
     }
 
     /** Polls a follower with local reads until it returns the instance or the timeout expires. */
-    private CompletableFuture<Boolean> pollLocally(int follower, InstanceNameGenerator.Name name, long sentNanos) {
+    private CompletableFuture<Boolean> pollLocally(int follower, Name name, long sentNanos) {
         return client.lookUp(followers.get(follower), name, Consistency.CONSISTENCY_LOCAL)
                 .thenCompose(found -> {
                     CompletableFuture<Boolean> result = CompletableFuture.completedFuture(found);
@@ -133,7 +133,7 @@ final class RegistrationLatencyBenchmark {
     }
 
     /** Records the time since {@code startNanos}, unless the instance belongs to the warm-up. */
-    private void recordSince(LatencyHistogram latency, long startNanos, InstanceNameGenerator.Name name) {
+    private void recordSince(LatencyHistogram latency, long startNanos, Name name) {
         if (name.number() >= plan.warmUpCalls()) {
             latency.record(System.nanoTime() - startNanos);
         }

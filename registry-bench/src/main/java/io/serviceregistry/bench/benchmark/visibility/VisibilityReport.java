@@ -54,13 +54,11 @@ record VisibilityReport(
     private static String table(String title, List<LatencyHistogram.Summary> rows) {
         ResultTable table = new ResultTable(title, "times", "p50 ms", "p99", "max");
         for (LatencyHistogram.Summary row : rows) {
-            boolean none = row.count() == 0;
-            table.row(
-                    row.name(),
-                    row.count(),
-                    none ? Double.NaN : row.p50Millis(),
-                    none ? Double.NaN : row.p99Millis(),
-                    none ? Double.NaN : row.maxMillis());
+            if (row.count() == 0) {
+                table.row(row.name(), 0, "-", "-", "-");
+            } else {
+                table.row(row.name(), row.count(), row.p50Millis(), row.p99Millis(), row.maxMillis());
+            }
         }
         return table.toString();
     }

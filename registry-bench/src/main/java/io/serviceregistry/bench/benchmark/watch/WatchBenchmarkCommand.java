@@ -18,12 +18,12 @@ import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -31,10 +31,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "watch",
         description = {
-            "Starts three nodes, opens many watches of one service on one of them, and repeatedly"
-                    + " updates an instance.",
-            "The writer, watches and nodes share the machine. Latency is measured from the start of"
-                    + " the update call."
+            "Starts three nodes, opens many watches of one service on one of them, and repeatedly updates an instance.",
+            "The writer, watches and nodes share the machine. Latency is measured from the start of the update call."
         })
 public final class WatchBenchmarkCommand extends BenchmarkCommand {
     private static final String SERVICE = "watched";
@@ -78,10 +76,8 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
                 LoadDriver.preload(SimulatedLoadClient.copies(256, call -> register(client, call.number())), instances);
                 measureIdle(table, channels, cluster.jcmd(id));
                 measureFanOut(table, channels, client, cluster.process(id).pid());
-                table.row(
-                        "heap in use after a collection",
-                        "MiB",
-                        cluster.jcmd(id).heapBytesInUse() / 1048576.0);
+                long heapBytes = cluster.jcmd(id).heapBytesInUse();
+                table.row("heap in use after a collection", "MiB", heapBytes / 1048576.0);
             } finally {
                 channels.forEach(ManagedChannel::shutdownNow);
             }
@@ -99,11 +95,10 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
     }
 
     private List<ManagedChannel> channels(String address) {
-        List<ManagedChannel> channels = new ArrayList<>();
-        for (int i = 0; i < (watches + WATCHES_PER_CONNECTION - 1) / WATCHES_PER_CONNECTION; i++) {
-            channels.add(GrpcChannels.builderFor(address).build());
-        }
-        return channels;
+        int count = (watches + WATCHES_PER_CONNECTION - 1) / WATCHES_PER_CONNECTION;
+        return Stream.<ManagedChannel>generate(GrpcChannels.builderFor(address)::build)
+                .limit(count)
+                .toList();
     }
 
     /** Measures the heap usage of a watch that receives no events. */
@@ -153,8 +148,7 @@ public final class WatchBenchmarkCommand extends BenchmarkCommand {
     private long[] change(WatchFanOutLoad all, RegistryClient client, int number, LatencyHistogram acknowledged) {
         LockSupport.parkNanos(5_000_000); // Lets the work of the previous change finish.
         InstanceKey key = InstanceKey.of(SERVICE, "i-%05d".formatted(number % instances));
-        InstanceUpdate update =
-                InstanceUpdate.of(key).withMetadata(Map.of("version", "2." + number, "commit", "0f3c9a1e"));
+        var update = InstanceUpdate.of(key).withMetadata(Map.of("version", "2." + number, "commit", "0f3c9a1e"));
         long called = System.nanoTime();
         long[] arrivals = all.change(() -> {
             var unused = client.update(update);

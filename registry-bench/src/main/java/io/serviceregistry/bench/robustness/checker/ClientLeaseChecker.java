@@ -64,15 +64,14 @@ public final class ClientLeaseChecker {
     /** Records a renewal that found the lease expired or unknown. This is a violation if the client renewed in time. */
     public synchronized void onExpired(long callNanos, long responseNanos, String how) {
         if (renewedInTime(responseNanos)) {
+            List<String> reached = attempted.stream()
+                    .map(each -> sinceRenewal(each.callNanos()) + " to " + sinceRenewal(each.responseNanos()) + " ms")
+                    .toList();
             violations.add(new GuaranteeViolation(
                     "NoEarlyExpiry",
                     key + " was " + how + ", as its client learned " + sinceRenewal(responseNanos)
                             + " ms after the last renewal, with a TTL of " + ttlNanos / 1_000_000
-                            + " ms, although renewals had reached healthy nodes after "
-                            + attempted.stream()
-                                    .map(each -> sinceRenewal(each.callNanos()) + " to "
-                                            + sinceRenewal(each.responseNanos()) + " ms")
-                                    .toList()));
+                            + " ms, although renewals had reached healthy nodes after " + reached));
         } else {
             excusedExpiries++;
             wasLate = true;

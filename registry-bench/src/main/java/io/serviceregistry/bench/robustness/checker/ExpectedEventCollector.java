@@ -6,11 +6,9 @@ import io.serviceregistry.bench.robustness.model.ModelInstanceChange;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import io.serviceregistry.proto.log.v1.StateReport;
-import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.WatchEvent;
-import io.serviceregistry.proto.v1.WatchEventKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,13 +37,12 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
         for (ModelCommandResult effect : effects) {
             if (!effect.changes().isEmpty()) {
                 revision = effect.reported().revision();
-                truth.add(
-                        revision,
-                        effect.changes().stream()
-                                .filter(change -> change.before().isPresent()
-                                        || change.after().isPresent())
-                                .map(change -> event(change, revision))
-                                .toList());
+                List<WatchEvent> events = effect.changes().stream()
+                        .filter(change ->
+                                change.before().isPresent() || change.after().isPresent())
+                        .map(this::event)
+                        .toList();
+                truth.add(revision, events);
             }
             if (effect.command().hasCompareStates()) {
                 compare(entry.getIndex(), effect.command().getCompareStates().getReportsList());
@@ -54,18 +51,11 @@ final class ExpectedEventCollector implements MergedRaftLog.Visitor {
         revision = model.revision(); // permission changes also advance the revision
     }
 
-    private static WatchEvent event(ModelInstanceChange change, long revision) {
+    /** Omits the kind and the previous status, which depend on the filter of a watch, so that {@link WatchChecker} derives them. */
+    private WatchEvent event(ModelInstanceChange change) {
         WatchEvent.Builder event = WatchEvent.newBuilder()
-                .setKind(
-                        change.after().isEmpty()
-                                ? WatchEventKind.WATCH_EVENT_KIND_LEFT
-                                : change.before().isEmpty()
-                                        ? WatchEventKind.WATCH_EVENT_KIND_JOINED
-                                        : WatchEventKind.WATCH_EVENT_KIND_CHANGED)
                 .setRevision(revision)
                 .setKey(change.name().toKey())
-                .setPreviousStatus(
-                        change.before().map(Instance::getStatus).orElse(EffectiveStatus.EFFECTIVE_STATUS_UNSPECIFIED))
                 .setReason(change.reason());
         change.after().ifPresent(event::setInstance);
         return event.build();

@@ -1,7 +1,6 @@
 package io.serviceregistry.bench.robustness.checker;
 
 import io.serviceregistry.bench.robustness.history.ExportedLog;
-import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.WatchEvent;
@@ -41,7 +40,7 @@ public final class ExpectedWatchEvents {
 
     /** Returns all instances that existed at a revision. */
     public Map<InstanceKey, Instance> at(long revision) {
-        Replay replay = new Replay(this);
+        Replay replay = new Replay();
         replay.advance(revision);
         return replay.state();
     }
@@ -58,32 +57,21 @@ public final class ExpectedWatchEvents {
     }
 
     /** A cursor that applies the expected events to a copy of the base state. */
-    static final class Replay {
-        private final ExpectedWatchEvents truth;
-        private final Map<InstanceKey, Instance> state;
-        private long revision;
-
-        Replay(ExpectedWatchEvents truth) {
-            this.truth = truth;
-            this.state = new HashMap<>(truth.base);
-            this.revision = truth.baseRevision;
-        }
+    final class Replay {
+        private final Map<InstanceKey, Instance> state = new HashMap<>(base);
+        private long revision = baseRevision;
 
         Map<InstanceKey, Instance> state() {
             return state;
         }
 
         /** An event, with the state of its instance before and after it. */
-        record Transition(WatchEvent event, Optional<Instance> before, Optional<Instance> after) {
-            EffectiveStatus previousStatus() {
-                return before.map(Instance::getStatus).orElse(EffectiveStatus.EFFECTIVE_STATUS_UNSPECIFIED);
-            }
-        }
+        record Transition(WatchEvent event, Optional<Instance> before, Optional<Instance> after) {}
 
         /** Applies the events up to a revision, and returns the resulting transitions. */
         List<Transition> advance(long toRevision) {
             List<Transition> transitions = new ArrayList<>();
-            for (WatchEvent event : truth.between(revision, toRevision)) {
+            for (WatchEvent event : between(revision, toRevision)) {
                 Optional<Instance> before = Optional.ofNullable(state.get(event.getKey()));
                 if (event.hasInstance()) {
                     state.put(event.getKey(), event.getInstance());

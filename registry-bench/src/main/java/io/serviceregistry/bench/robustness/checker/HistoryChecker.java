@@ -163,19 +163,16 @@ public final class HistoryChecker {
     }
 
     private long countViolations(String... names) {
-        List<String> wanted = List.of(names);
         return report.violations().stream()
-                .filter(violation -> wanted.contains(violation.promise()))
+                .filter(violation -> List.of(names).contains(violation.promise()))
                 .count();
     }
 
     private static String distribution(List<Long> ascending) {
-        return ascending.isEmpty()
+        int size = ascending.size();
+        return size == 0
                 ? "none"
                 : "p50 %d, p99 %d, max %d"
-                        .formatted(
-                                ascending.get(ascending.size() / 2),
-                                ascending.get(ascending.size() * 99 / 100),
-                                ascending.get(ascending.size() - 1));
+                        .formatted(ascending.get(size / 2), ascending.get(size * 99 / 100), ascending.get(size - 1));
     }
 }

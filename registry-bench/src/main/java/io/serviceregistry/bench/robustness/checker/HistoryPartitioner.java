@@ -4,6 +4,8 @@ import io.serviceregistry.bench.robustness.checker.linearizability.Linearizabili
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Condition;
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Content;
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.ObservedInstance;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Read;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Renew;
 import io.serviceregistry.bench.robustness.checker.linearizability.TimedOperation;
 import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.bench.robustness.model.ModelInstanceKey;
@@ -62,32 +64,24 @@ final class HistoryPartitioner {
         SortedMap<String, List<TimedOperation<LinearizabilityOperation>>> parts = new TreeMap<>();
         partitions.services.forEach((service, calls) -> {
             if (!partitions.unsupported.contains(service)) {
-                partitions.split(service, calls, parts);
+                boolean whole = calls.stream()
+                        .anyMatch(call -> call.operation().instanceId().isEmpty());
+                for (var call : calls) {
+                    String part = whole
+                            ? service.toString()
+                            : service + "/" + call.operation().instanceId().orElseThrow();
+                    parts.computeIfAbsent(part, name -> new ArrayList<>()).add(call);
+                }
             }
         });
         return parts;
     }
 
-    private void split(
-            ModelServiceKey service,
-            List<TimedOperation<LinearizabilityOperation>> calls,
-            SortedMap<String, List<TimedOperation<LinearizabilityOperation>>> parts) {
-        boolean whole =
-                calls.stream().anyMatch(call -> call.operation().instanceId().isEmpty());
-        for (TimedOperation<LinearizabilityOperation> call : calls) {
-            String part = whole
-                    ? service.toString()
-                    : service + "/" + call.operation().instanceId().orElseThrow();
-            parts.computeIfAbsent(part, name -> new ArrayList<>()).add(call);
-        }
-    }
-
     /** Learns from a response which instance each lease id belongs to, and which services must be skipped. */
     private void indexLeases(HistoryOp op) {
         if (op.isSuccess() && op.response() instanceof RegisterResponse registered) {
-            instanceByLease.put(
-                    registered.getLeaseId(),
-                    ModelInstanceKey.of(op.register().getInstance().getKey()));
+            InstanceKey key = op.register().getInstance().getKey();
+            instanceByLease.put(registered.getLeaseId(), ModelInstanceKey.of(key));
         } else if (op.isSuccess() && op.response() instanceof GetInstanceResponse got) {
             indexLeases(got.getInstance());
         } else if (op.isSuccess() && op.response() instanceof DiscoverResponse found) {
@@ -120,7 +114,7 @@ final class HistoryPartitioner {
                 Map<String, ObservedInstance> seen = op.isSuccess()
                         ? Map.of(key.getInstanceId(), seen(((GetInstanceResponse) op.response()).getInstance()))
                         : Map.of();
-                add(op, service(key), new LinearizabilityOperation.Read(seen, true, Optional.of(key.getInstanceId())));
+                add(op, service(key), new Read(seen, true, Optional.of(key.getInstanceId())));
             }
             case DISCOVER -> discover(op);
             case LIST -> {} // spans several services
@@ -134,28 +128,22 @@ final class HistoryPartitioner {
         long removalMillis = lease.getNeverRemove()
                 ? -1
                 : lease.hasRemoveAfterMillis() ? lease.getRemoveAfterMillis() : DEFAULT_REMOVAL_MILLIS;
+        long detail = op.record().getDetail();
         ReportedStatus status = request.getInstance().getStatus();
-        add(
-                op,
-                service(key),
-                new LinearizabilityOperation.Register(
-                        key.getInstanceId(),
-                        new Content(
-                                text(request.getInstance().getMetadataMap()),
-                                status == ReportedStatus.REPORTED_STATUS_UNSPECIFIED
-                                        ? ReportedStatus.REPORTED_STATUS_UP.name()
-                                        : status.name()),
-                        request.getIfAbsent()
-                                ? Condition.IF_ABSENT
-                                : request.hasPreviousLeaseId() ? Condition.PREVIOUS_LEASE : Condition.NONE,
-                        request.getPreviousLeaseId(),
-                        ttlMillis * NANOS_PER_MILLI,
-                        removalMillis < 0 ? -1 : removalMillis * NANOS_PER_MILLI,
-                        completed,
-                        completed ? op.record().getReason() : "",
-                        op.isSuccess()
-                                ? ((RegisterResponse) op.response()).getLeaseId()
-                                : op.record().getDetail()));
+        ReportedStatus stored =
+                status == ReportedStatus.REPORTED_STATUS_UNSPECIFIED ? ReportedStatus.REPORTED_STATUS_UP : status;
+        Condition ifPresent = request.hasPreviousLeaseId() ? Condition.PREVIOUS_LEASE : Condition.NONE;
+        var register = new LinearizabilityOperation.Register(
+                key.getInstanceId(),
+                new Content(text(request.getInstance().getMetadataMap()), stored.name()),
+                request.getIfAbsent() ? Condition.IF_ABSENT : ifPresent,
+                request.getPreviousLeaseId(),
+                ttlMillis * NANOS_PER_MILLI,
+                removalMillis < 0 ? -1 : removalMillis * NANOS_PER_MILLI,
+                completed,
+                reason(op, completed),
+                op.isSuccess() ? ((RegisterResponse) op.response()).getLeaseId() : detail);
+        add(op, service(key), register);
     }
 
     private void renew(HistoryOp op, boolean completed) {
@@ -168,10 +156,7 @@ final class HistoryPartitioner {
         for (long leaseId : op.renew().getLeaseIdsList()) {
             ModelInstanceKey name = instanceByLease.get(leaseId);
             if (name != null) {
-                add(
-                        op,
-                        name.service(),
-                        new LinearizabilityOperation.Renew(name.id(), leaseId, statuses.getOrDefault(leaseId, "")));
+                add(op, name.service(), new Renew(name.id(), leaseId, statuses.getOrDefault(leaseId, "")));
             }
         }
     }
@@ -180,35 +165,31 @@ final class HistoryPartitioner {
         if (request.hasChecks() || request.hasWeight()) {
             unsupported.add(service(request.getKey()));
         }
-        add(
-                op,
-                service(request.getKey()),
-                new LinearizabilityOperation.Update(
-                        request.getKey().getInstanceId(),
-                        request.getLeaseId(),
-                        request.getExpectedRevision(),
-                        request.hasMetadata()
-                                ? Optional.of(text(request.getMetadata().getEntriesMap()))
-                                : Optional.empty(),
-                        request.getStatus() == ReportedStatus.REPORTED_STATUS_UNSPECIFIED
-                                ? Optional.empty()
-                                : Optional.of(request.getStatus().name()),
-                        completed,
-                        completed ? op.record().getReason() : "",
-                        op.isSuccess()
-                                ? ((UpdateResponse) op.response()).getModifiedRevision()
-                                : op.record().getDetail()));
+        String metadata = text(request.getMetadata().getEntriesMap());
+        long detail = op.record().getDetail();
+        var update = new LinearizabilityOperation.Update(
+                request.getKey().getInstanceId(),
+                request.getLeaseId(),
+                request.getExpectedRevision(),
+                request.hasMetadata() ? Optional.of(metadata) : Optional.empty(),
+                request.getStatusValue() == 0
+                        ? Optional.empty()
+                        : Optional.of(request.getStatus().name()),
+                completed,
+                reason(op, completed),
+                op.isSuccess() ? ((UpdateResponse) op.response()).getModifiedRevision() : detail);
+        add(op, service(request.getKey()), update);
     }
 
     private void deregister(HistoryOp op, DeregisterRequest request, boolean completed) {
-        add(
-                op,
-                service(request.getKey()),
-                new LinearizabilityOperation.Deregister(
-                        request.getKey().getInstanceId(),
-                        request.getLeaseId(),
-                        completed,
-                        completed ? op.record().getReason() : ""));
+        String id = request.getKey().getInstanceId();
+        var deregister =
+                new LinearizabilityOperation.Deregister(id, request.getLeaseId(), completed, reason(op, completed));
+        add(op, service(request.getKey()), deregister);
+    }
+
+    private static String reason(HistoryOp op, boolean completed) {
+        return completed ? op.record().getReason() : "";
     }
 
     private void discover(HistoryOp op) {
@@ -216,32 +197,29 @@ final class HistoryPartitioner {
         DiscoverResponse response = (DiscoverResponse) op.response();
         response.getInstancesList()
                 .forEach(instance -> seen.put(instance.getSpec().getKey().getInstanceId(), seen(instance)));
-        boolean complete = op.discover().getFilter() == InstanceFilter.INSTANCE_FILTER_ALL
-                && op.discover().getSelector().isEmpty()
-                && op.discover().getPreferredZone().isEmpty()
-                && op.discover().getPageToken().isEmpty()
+        var request = op.discover();
+        boolean complete = request.getFilter() == InstanceFilter.INSTANCE_FILTER_ALL
+                && request.getSelector().isEmpty()
+                && request.getPreferredZone().isEmpty()
+                && request.getPageToken().isEmpty()
                 && response.getNextPageToken().isEmpty();
-        ModelServiceKey service = ModelInstanceKey.ofService(
-                op.discover().getNamespace(), op.discover().getService());
-        add(op, service, new LinearizabilityOperation.Read(seen, complete, Optional.empty()));
+        ModelServiceKey service = ModelInstanceKey.ofService(request.getNamespace(), request.getService());
+        add(op, service, new Read(seen, complete, Optional.empty()));
     }
 
     private void add(HistoryOp op, ModelServiceKey service, LinearizabilityOperation operation) {
         boolean indeterminate = op.isIndeterminate() || op.record().getReason().equals("REQUEST_TOO_OLD");
-        services.computeIfAbsent(service, none -> new ArrayList<>())
-                .add(new TimedOperation<>(
-                        operation, op.callNanos(), indeterminate ? TimedOperation.NEVER : op.returnNanos()));
+        var call = new TimedOperation<>(
+                operation, op.callNanos(), indeterminate ? TimedOperation.NEVER : op.returnNanos());
+        services.computeIfAbsent(service, none -> new ArrayList<>()).add(call);
     }
 
     private static ObservedInstance seen(Instance instance) {
+        var spec = instance.getSpec();
+        var content = new Content(text(spec.getMetadataMap()), spec.getStatus().name());
+        boolean expired = instance.getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED;
         return new ObservedInstance(
-                instance.getLeaseId(),
-                instance.getModifiedRevision(),
-                new Content(
-                        text(instance.getSpec().getMetadataMap()),
-                        instance.getSpec().getStatus().name()),
-                instance.getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED,
-                instance.getHeld());
+                instance.getLeaseId(), instance.getModifiedRevision(), content, expired, instance.getHeld());
     }
 
     private static ModelServiceKey service(InstanceKey key) {

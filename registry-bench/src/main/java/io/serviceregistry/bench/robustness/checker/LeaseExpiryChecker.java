@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -45,17 +46,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     private static final int MAX_VIOLATIONS = 100;
     private static final long ROUNDING_MILLIS = 2; // registry time is rounded to milliseconds at both ends
 
-    private static final class LeaseState {
-        private final String name;
-        private final long ttlMillis;
-        private long renewedMillis;
-
-        private LeaseState(String name, long ttlMillis, long renewedMillis) {
-            this.name = name;
-            this.ttlMillis = ttlMillis;
-            this.renewedMillis = renewedMillis;
-        }
-    }
+    private record LeaseState(String name, long ttlMillis, long renewedMillis) {}
 
     /** A lease expiry found in the log, which is checked against real time after the replay. */
     private record Expiry(long leaseId, String name, long ttlMillis, ModelLogPosition place) {}
@@ -84,12 +75,9 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
         // A snapshot stores only the deadline of a lease, so the time of the last renewal is derived from it.
         for (LeaseRecord lease : model.leases()) {
             if (lease.hasDeadlineMillis()) {
-                leases.put(
-                        lease.getLeaseId(),
-                        new LeaseState(
-                                lease.getKey().getInstanceId(),
-                                lease.getTtlMillis(),
-                                lease.getDeadlineMillis() - lease.getTtlMillis()));
+                String name = lease.getKey().getInstanceId();
+                long ttl = lease.getTtlMillis();
+                leases.put(lease.getLeaseId(), new LeaseState(name, ttl, lease.getDeadlineMillis() - ttl));
             }
         }
     }
@@ -112,19 +100,14 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
             graceMillis = command.getAdoptSettings().getSettings().getGraceMillis();
         } else if (command.hasRegister() && effect.outcome().hasRegisteredLeaseId()) {
             granted++;
-            leases.put(
-                    effect.outcome().getRegisteredLeaseId(),
-                    new LeaseState(
-                            effect.changes().get(0).name().toString(),
-                            command.getRegister().getSpec().getTtlMillis(),
-                            nowMillis));
+            String name = effect.changes().get(0).name().toString();
+            long ttl = command.getRegister().getSpec().getTtlMillis();
+            leases.put(effect.outcome().getRegisteredLeaseId(), new LeaseState(name, ttl, nowMillis));
         } else if (effect.outcome().hasRenewed()) {
-            long leaseId = 0;
-            for (long delta : command.getRenew().getLeaseIdDeltasList()) {
-                leaseId += delta;
+            for (long leaseId : ResponseOrderChecker.renewedLeases(command)) {
                 LeaseState tracked = leases.get(leaseId);
                 if (tracked != null) {
-                    tracked.renewedMillis = nowMillis;
+                    leases.put(leaseId, new LeaseState(tracked.name, tracked.ttlMillis, nowMillis));
                     renewals++;
                 }
             }
@@ -137,12 +120,14 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     }
 
     private static boolean isExpiry(ModelInstanceChange change) {
-        boolean was = change.before()
-                .filter(before -> before.getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED)
-                .isPresent();
+        boolean was = isExpired(change.before());
         return !was
                 && (change.reason() == ChangeReason.CHANGE_REASON_LAPSED
                         || change.reason() == ChangeReason.CHANGE_REASON_EXPIRED);
+    }
+
+    private static boolean isExpired(Optional<Instance> instance) {
+        return instance.isPresent() && instance.get().getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED;
     }
 
     private void expired(long leaseId, ModelLogPosition place, long nowMillis) {
@@ -161,18 +146,14 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
                             + " (expected: at " + due + " or later), entry " + place);
             return;
         }
-        checkLateness(leaseId, tracked, due, nowMillis);
-        expiries.add(new Expiry(leaseId, tracked.name, tracked.ttlMillis, place));
-    }
-
-    private void checkLateness(long leaseId, LeaseState tracked, long dueMillis, long nowMillis) {
-        lateness.add(nowMillis - dueMillis);
-        if (nowMillis - dueMillis > maxLateness(dueMillis)) {
+        lateness.add(nowMillis - due);
+        if (nowMillis - due > maxLateness(due)) {
             violated(
                     "EventualExpiry",
-                    "lease " + leaseId + " of " + tracked.name + " expired " + (nowMillis - dueMillis)
-                            + " ms of registry time late (expected: at most " + maxLateness(dueMillis) + ')');
+                    "lease " + leaseId + " of " + tracked.name + " expired " + (nowMillis - due)
+                            + " ms of registry time late (expected: at most " + maxLateness(due) + ')');
         }
+        expiries.add(new Expiry(leaseId, tracked.name, tracked.ttlMillis, place));
     }
 
     private long maxLateness(long dueMillis) {
@@ -184,9 +165,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     /** Runs the final checks on the model that the replay produced, and returns all violations. */
     public List<GuaranteeViolation> finish(RegistryModel model) {
         for (LeaseRecord lease : model.leases()) {
-            boolean expired = model.find(ModelInstanceKey.of(lease.getKey()))
-                    .filter(instance -> instance.getStatus() == EffectiveStatus.EFFECTIVE_STATUS_LAPSED)
-                    .isPresent();
+            boolean expired = isExpired(model.find(ModelInstanceKey.of(lease.getKey())));
             long due = model.expiresAtMillis(lease);
             long overdue = expired ? 0 : model.nowMillis() - due;
             if (lease.hasDeadlineMillis() && overdue > maxLateness(due)) {
@@ -270,8 +249,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
                 .sorted(Comparator.comparingLong(HistoryOp::callNanos))
                 .toList();
         for (HistoryOp op : registered) {
-            ModelInstanceKey name =
-                    ModelInstanceKey.of(op.register().getInstance().getKey());
+            var name = ModelInstanceKey.of(op.register().getInstance().getKey());
             long leaseId = ((RegisterResponse) op.response()).getLeaseId();
             if (instanceByLease.put(leaseId, name) != null) {
                 violated("FencedAfterReplacement", "lease " + leaseId + " was granted twice, to " + name);
@@ -291,15 +269,12 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
                         op.describe() + ": lease " + response.getLeaseId() + " was granted after " + newest);
             }
             for (long leaseId : acceptedLeases(op)) {
-                ModelInstanceKey name = instanceByLease.get(leaseId);
-                if (name != null) {
-                    grants.getOrDefault(name, List.of()).stream()
-                            .filter(grant -> grant.leaseId() > leaseId && grant.returnNanos() < op.callNanos())
-                            .findFirst()
-                            .ifPresent(grant -> violated(
-                                    "FencedAfterReplacement",
-                                    op.describe() + ": lease " + leaseId + " was accepted although " + grant.leaseId()
-                                            + " had been granted before"));
+                for (Grant grant : grants.getOrDefault(instanceByLease.get(leaseId), List.of())) {
+                    if (grant.leaseId() > leaseId && grant.returnNanos() < op.callNanos()) {
+                        String what = " was accepted although " + grant.leaseId() + " had been granted before";
+                        violated("FencedAfterReplacement", op.describe() + ": lease " + leaseId + what);
+                        break;
+                    }
                 }
             }
         }

@@ -123,10 +123,9 @@ public record MergedRaftLog(
                 if (same && differing != null) {
                     violations.add(new GuaranteeViolation(
                             "SingleLeaderPerTerm",
-                            log.node() + " has an entry " + differing.getIndex() + " of term "
-                                    + differing.getTerm()
-                                    + " that differs from the majority's, but a matching entry at "
-                                    + entry.getIndex()));
+                            "%s has an entry %s of term %s that differs from the majority's, but a matching entry at %s"
+                                    .formatted(
+                                            log.node(), differing.getIndex(), differing.getTerm(), entry.getIndex())));
                     break;
                 }
                 differing = same || differing != null ? differing : entry;
@@ -138,11 +137,6 @@ public record MergedRaftLog(
     /** Returns the index of the first entry that can be replayed. */
     public long firstIndex() {
         return state.isEmpty() ? 0 : state.get(0).getHeader().getLogIndex() + 1;
-    }
-
-    /** Returns the index of the last committed entry. */
-    public long lastIndex() {
-        return firstIndex() + entries.size() - 1;
     }
 
     /** Applies every committed entry to a new model, notifies the visitors, and returns the model. */

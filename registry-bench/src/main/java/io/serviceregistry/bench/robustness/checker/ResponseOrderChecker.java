@@ -29,9 +29,12 @@ import io.serviceregistry.proto.v1.UpdateResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /**
  * Checks that the log positions in the responses form a valid linearization. Every response carries its position, so no search is needed.
@@ -58,7 +61,6 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
     private final List<HistoryOp> completed;
     private final List<HistoryOp> notApplied = new ArrayList<>();
     private final Map<RequestKey, List<ModelCommandResult>> byRequest = new HashMap<>();
-    private final Map<RequestKey, ModelLogPosition> uncommittedRequests = new HashMap<>();
     private final List<GuaranteeViolation> violations = new ArrayList<>();
     private final Map<String, Integer> violationCounts = new HashMap<>();
     private int next;
@@ -126,28 +128,25 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
         for (; next < completed.size(); next++) {
             violated("AckedMeansDurable", completed.get(next), "is beyond the end of the log");
         }
-        uncommitted.forEach(entry -> entry.getEntry().getCommandsList().stream()
+        Set<RequestKey> logged = new HashSet<>(byRequest.keySet());
+        uncommitted.stream()
+                .flatMap(entry -> entry.getEntry().getCommandsList().stream())
                 .filter(LoggedCommand::hasRequest)
-                .forEach(command -> uncommittedRequests.put(key(command), new ModelLogPosition(entry.getIndex(), 0))));
+                .forEach(command -> logged.add(key(command)));
         for (HistoryOp op : notApplied) {
-            requestId(op).map(ResponseOrderChecker::key).ifPresent(key -> {
-                if (byRequest.containsKey(key) || uncommittedRequests.containsKey(key)) {
-                    violated("HonestErrors", op, "was reported as not applied, but is in the log");
-                }
-            });
+            if (key(op).filter(logged::contains).isPresent()) {
+                violated("HonestErrors", op, "was reported as not applied, but is in the log");
+            }
         }
         byRequest.forEach((key, effects) -> {
             long executed =
                     effects.stream().filter(ModelCommandResult::executed).count();
             if (executed > 1) {
-                add("ExactlyOnce", key + " took effect " + executed + " times, the last one at " + last(effects));
+                ModelLogPosition last = effects.get(effects.size() - 1).position();
+                add("ExactlyOnce", key + " took effect " + executed + " times, the last one at " + last);
             }
         });
         return violations;
-    }
-
-    private static ModelLogPosition last(List<ModelCommandResult> effects) {
-        return effects.get(effects.size() - 1).position();
     }
 
     public int checked() {
@@ -180,22 +179,19 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
 
     private static boolean isCommandOf(HistoryOp op, LoggedCommand command) {
         if (op.kind() == HistoryOp.Kind.RENEW) {
-            return command.hasRenew() && leases(command).containsAll(op.renew().getLeaseIdsList());
+            return command.hasRenew()
+                    && renewedLeases(command).containsAll(op.renew().getLeaseIdsList());
         }
         boolean kind = switch (op.kind()) {
             case REGISTER -> command.hasRegister();
             case UPDATE -> command.hasUpdate();
             default -> command.hasDeregister();
         };
-        return kind
-                && command.hasRequest()
-                && requestId(op)
-                        .map(ResponseOrderChecker::key)
-                        .filter(key(command)::equals)
-                        .isPresent();
+        return kind && command.hasRequest() && key(op).equals(Optional.of(key(command)));
     }
 
-    private static List<Long> leases(LoggedCommand command) {
+    /** Decodes the delta-encoded lease ids of a renewal command. */
+    static List<Long> renewedLeases(LoggedCommand command) {
         List<Long> leases = new ArrayList<>();
         long lease = 0;
         for (long delta : command.getRenew().getLeaseIdDeltasList()) {
@@ -264,10 +260,15 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
                 ModelServiceKey service = ModelInstanceKey.ofService(request.getNamespace(), request.getService());
                 List<Instance> instances = model.discover(service, request.getFilter());
                 DiscoverResponse response = (DiscoverResponse) op.response();
-                expected = List.of(
-                        request.getWithoutLeaseState() ? withoutLease(instances) : instances,
-                        model.sizeOf(service),
-                        model.isInSelfPreservation(service));
+                if (request.getWithoutLeaseState()) {
+                    instances = instances.stream()
+                            .map(each -> each.toBuilder()
+                                    .clearRenewals()
+                                    .clearLeaseRemainingMillis()
+                                    .build())
+                            .toList();
+                }
+                expected = List.of(instances, model.sizeOf(service), model.isInSelfPreservation(service));
                 found = List.of(response.getInstancesList(), response.getTotal(), response.getHeld());
             }
             default -> {
@@ -288,46 +289,34 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
         }
     }
 
-    private static List<Instance> withoutLease(List<Instance> instances) {
-        return instances.stream()
-                .map(instance -> instance.toBuilder()
-                        .clearRenewals()
-                        .clearLeaseRemainingMillis()
-                        .build())
-                .toList();
-    }
-
     private static String oneLine(Object shown) {
         return shown.toString().replaceAll("\\s+", " ").trim();
     }
 
     private record TimedPosition(long atNanos, ModelLogPosition position, HistoryOp op) {}
 
+    private List<TimedPosition> sortedBy(ToLongFunction<HistoryOp> time) {
+        return completed.stream()
+                .map(op -> new TimedPosition(time.applyAsLong(op), position(op), op))
+                .sorted(Comparator.comparingLong(TimedPosition::atNanos))
+                .toList();
+    }
+
     private void checkRealTime() {
-        List<TimedPosition> responses = completed.stream()
-                .map(op -> new TimedPosition(op.returnNanos(), position(op), op))
-                .sorted(Comparator.comparingLong(TimedPosition::atNanos))
-                .toList();
-        List<TimedPosition> claims = completed.stream()
-                .map(op -> new TimedPosition(mustReflectBefore(op), position(op), op))
-                .sorted(Comparator.comparingLong(TimedPosition::atNanos))
-                .toList();
+        List<TimedPosition> responses = sortedBy(HistoryOp::returnNanos);
         TimedPosition newest = null;
         int from = 0;
-        for (TimedPosition claim : claims) {
+        for (TimedPosition claim : sortedBy(ResponseOrderChecker::mustReflectBefore)) {
             for (; from < responses.size() && responses.get(from).atNanos() < claim.atNanos(); from++) {
-                newest = newest == null
-                                || newest.position()
-                                                .compareTo(responses.get(from).position())
-                                        < 0
-                        ? responses.get(from)
-                        : newest;
+                if (newest == null
+                        || newest.position().compareTo(responses.get(from).position()) < 0) {
+                    newest = responses.get(from);
+                }
             }
             if (newest != null && claim.position().compareTo(newest.position()) < 0) {
+                String guarantee = claim.op().isLinearizable() ? "Linearizable" : "LabelledReads";
                 violated(
-                        claim.op().isLinearizable() ? "Linearizable" : "LabelledReads",
-                        claim.op(),
-                        "does not reflect " + newest.op().describe());
+                        guarantee, claim.op(), "does not reflect " + newest.op().describe());
             }
         }
         Map<ModelLogPosition, HistoryOp> written = new HashMap<>();
@@ -362,11 +351,11 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
                 : Long.MIN_VALUE;
     }
 
-    private static Optional<RequestId> requestId(HistoryOp op) {
+    private static Optional<RequestKey> key(HistoryOp op) {
         return switch (op.kind()) {
-            case REGISTER -> Optional.of(op.register().getRequestId());
-            case UPDATE -> Optional.of(op.update().getRequestId());
-            case DEREGISTER -> Optional.of(op.deregister().getRequestId());
+            case REGISTER -> Optional.of(key(op.register().getRequestId()));
+            case UPDATE -> Optional.of(key(op.update().getRequestId()));
+            case DEREGISTER -> Optional.of(key(op.deregister().getRequestId()));
             default -> Optional.empty();
         };
     }

@@ -66,10 +66,8 @@ final class TokenRevocationChecker {
         } else if (use.getCallNanos() > acked) {
             later.merge(succeeded ? "succeeded" : rejected ? "rejected" : "failed", 1, Integer::sum);
             if (succeeded) {
-                violated(
-                        "RevokedMeansRefused",
-                        use,
-                        "succeeded; the revocation was acknowledged at %.3f s".formatted(acked / 1e9));
+                String what = "succeeded; the revocation was acknowledged at %.3f s".formatted(acked / 1e9);
+                violated("RevokedMeansRefused", use, what);
             }
         } else if (succeeded) {
             served.merge(kindOf(use), 1, Integer::sum);
@@ -88,10 +86,8 @@ final class TokenRevocationChecker {
         }
         watchNanos.accept(nanos);
         if (nanos > SECOND_NANOS) {
-            violated(
-                    "RevokedMeansRefused",
-                    watch,
-                    "was closed %.3f s after the revocation, with %s".formatted(nanos / 1e9, watch.getReason()));
+            String what = "was closed %.3f s after the revocation, with %s".formatted(nanos / 1e9, watch.getReason());
+            violated("RevokedMeansRefused", watch, what);
         }
     }
 
@@ -120,10 +116,8 @@ final class TokenRevocationChecker {
         report.count("tokens revoked", ackedNanos.size());
         report.count("  calls served before", HistoryChecker.format(served));
         report.count("  calls started afterwards", HistoryChecker.format(later));
-        report.count(
-                "  watches closed",
-                "%d, the slowest after %.0f ms"
-                        .formatted(watchNanos.getCount(), Math.max(0, watchNanos.getMax()) / 1e6));
+        double slowest = Math.max(0, watchNanos.getMax()) / 1e6;
+        report.count("  watches closed", "%d, the slowest after %.0f ms".formatted(watchNanos.getCount(), slowest));
         report.count("  watches on nodes without quorum", withoutQuorum);
         if (served.isEmpty() || later.isEmpty() || watchNanos.getCount() == 0) {
             report.addUndecided("no revocation has calls before and after it, or no watch spans one");

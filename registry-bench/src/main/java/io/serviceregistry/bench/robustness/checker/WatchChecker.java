@@ -1,11 +1,11 @@
 package io.serviceregistry.bench.robustness.checker;
 
 import io.serviceregistry.bench.cluster.GuaranteeViolation;
+import io.serviceregistry.bench.robustness.checker.DeliveredWatchUpdate.Changed;
 import io.serviceregistry.bench.robustness.checker.ExpectedWatchEvents.Replay;
 import io.serviceregistry.bench.robustness.checker.ExpectedWatchEvents.Replay.Transition;
 import io.serviceregistry.bench.robustness.model.ModelInstanceKey;
 import io.serviceregistry.bench.robustness.model.RegistryModel;
-import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.WatchEvent;
@@ -37,16 +37,14 @@ public final class WatchChecker {
     public static WatchChecker of(String name, WatchRequest request, ExpectedWatchEvents expectedEvents) {
         String namespace =
                 ModelInstanceKey.ofService(request.getNamespace(), "").namespace();
-        return new WatchChecker(
-                name,
-                instance -> {
-                    InstanceKey key = instance.getSpec().getKey();
-                    return key.getNamespace().equals(namespace)
-                            && (request.getServicesCount() == 0
-                                    || request.getServicesList().contains(key.getService()))
-                            && RegistryModel.matches(request.getFilter(), instance);
-                },
-                expectedEvents);
+        Predicate<Instance> matches = instance -> {
+            InstanceKey key = instance.getSpec().getKey();
+            return key.getNamespace().equals(namespace)
+                    && (request.getServicesCount() == 0
+                            || request.getServicesList().contains(key.getService()))
+                    && RegistryModel.matches(request.getFilter(), instance);
+        };
+        return new WatchChecker(name, matches, expectedEvents);
     }
 
     /**
@@ -58,7 +56,7 @@ public final class WatchChecker {
         this.name = name;
         this.matches = matches;
         this.expectedEvents = expectedEvents;
-        this.replay = new Replay(expectedEvents);
+        this.replay = expectedEvents.new Replay();
         this.position = expectedEvents.baseRevision();
     }
 
@@ -74,7 +72,7 @@ public final class WatchChecker {
                 synced(synced);
             } else if (step instanceof DeliveredWatchUpdate.Resumed resumed) {
                 moveTo(resumed.toRevision());
-            } else if (step instanceof DeliveredWatchUpdate.Changed changed) {
+            } else if (step instanceof Changed changed) {
                 changed(changed);
             } else if (step instanceof DeliveredWatchUpdate.Bookmark bookmark) {
                 bookmark(bookmark);
@@ -87,27 +85,21 @@ public final class WatchChecker {
     static int countStepsBefore(ExpectedWatchEvents expectedEvents, List<DeliveredWatchUpdate> steps) {
         return (int) steps.stream()
                 .takeWhile(step -> step.toRevision() < expectedEvents.baseRevision()
-                        || (step instanceof DeliveredWatchUpdate.Changed
-                                && step.toRevision() == expectedEvents.baseRevision()))
+                        || (step instanceof Changed && step.toRevision() == expectedEvents.baseRevision()))
                 .count();
     }
 
     private static long startRevision(DeliveredWatchUpdate step) {
-        return step instanceof DeliveredWatchUpdate.Changed changed ? changed.fromRevision() : step.toRevision();
+        return step instanceof Changed changed ? changed.fromRevision() : step.toRevision();
     }
 
     private void synced(DeliveredWatchUpdate.Synced synced) {
         if (moveTo(synced.toRevision())) {
-            Map<InstanceKey, Instance> expected = new HashMap<>();
-            replay.state().forEach((key, instance) -> {
-                if (matches.test(instance)) {
-                    expected.put(key, instance);
-                }
-            });
+            Map<InstanceKey, Instance> expected = new HashMap<>(replay.state());
+            expected.values().removeIf(matches.negate());
             if (!expected.equals(synced.instances())) {
-                violated(
-                        "InitialState",
-                        "at revision " + synced.toRevision() + ": " + difference(expected, synced.instances()));
+                String difference = difference(expected, synced.instances());
+                violated("InitialState", "at revision " + synced.toRevision() + ": " + difference);
             }
         }
     }
@@ -139,11 +131,9 @@ public final class WatchChecker {
         position = toRevision;
     }
 
-    private void changed(DeliveredWatchUpdate.Changed changed) {
+    private void changed(Changed changed) {
         if (changed.fromRevision() < position || changed.toRevision() <= changed.fromRevision()) {
-            violated(
-                    "Ordered",
-                    "changes from " + changed.fromRevision() + " to " + changed.toRevision() + " after " + position);
+            violated("Ordered", "changes " + range(changed) + " after " + position);
             return;
         }
         expectNoChange("Reliable", changed.fromRevision());
@@ -156,18 +146,17 @@ public final class WatchChecker {
         }
     }
 
-    private void checkEvents(DeliveredWatchUpdate.Changed changed, List<Transition> transitions) {
+    private void checkEvents(Changed changed, List<Transition> transitions) {
         List<WatchEvent> expected = new ArrayList<>();
         transitions.forEach(transition -> event(transition, transition.before()).ifPresent(expected::add));
         if (!expected.equals(changed.events())) {
             violated(
                     "Reliable, Unique, Filtered",
-                    "from " + changed.fromRevision() + " to " + changed.toRevision() + " expected " + expected + " but "
-                            + changed.events());
+                    range(changed) + " expected " + expected + " but " + changed.events());
         }
     }
 
-    private void coalesced(DeliveredWatchUpdate.Changed changed, Map<InstanceKey, WatchEvent> expected) {
+    private void coalesced(Changed changed, Map<InstanceKey, WatchEvent> expected) {
         Map<InstanceKey, WatchEvent> received = new HashMap<>();
         for (WatchEvent event : changed.events()) {
             if (received.put(event.getKey(), normalize(event)) != null) {
@@ -183,10 +172,7 @@ public final class WatchChecker {
             }
         });
         if (!expected.equals(received)) {
-            violated(
-                    "Reliable",
-                    "coalesced from " + changed.fromRevision() + " to " + changed.toRevision() + ": "
-                            + difference(expected, received));
+            violated("Reliable", "coalesced " + range(changed) + ": " + difference(expected, received));
         }
     }
 
@@ -214,17 +200,14 @@ public final class WatchChecker {
         if (!matched && !now) {
             return Optional.empty();
         }
+        WatchEventKind stays =
+                matched ? WatchEventKind.WATCH_EVENT_KIND_CHANGED : WatchEventKind.WATCH_EVENT_KIND_JOINED;
         WatchEvent.Builder event = WatchEvent.newBuilder()
-                .setKind(
-                        !now
-                                ? WatchEventKind.WATCH_EVENT_KIND_LEFT
-                                : matched
-                                        ? WatchEventKind.WATCH_EVENT_KIND_CHANGED
-                                        : WatchEventKind.WATCH_EVENT_KIND_JOINED)
+                .setKind(now ? stays : WatchEventKind.WATCH_EVENT_KIND_LEFT)
                 .setRevision(transition.event().getRevision())
                 .setKey(transition.event().getKey())
-                .setPreviousStatus(transition.previousStatus())
                 .setReason(transition.event().getReason());
+        transition.before().map(Instance::getStatus).ifPresent(event::setPreviousStatus);
         if (now) {
             transition.after().ifPresent(event::setInstance);
         }
@@ -236,8 +219,12 @@ public final class WatchChecker {
         return event.toBuilder()
                 .clearRevision()
                 .clearReason()
-                .setPreviousStatus(EffectiveStatus.EFFECTIVE_STATUS_UNSPECIFIED)
+                .clearPreviousStatus()
                 .build();
+    }
+
+    private static String range(Changed changed) {
+        return "from " + changed.fromRevision() + " to " + changed.toRevision();
     }
 
     private static <V> String difference(Map<InstanceKey, V> expected, Map<InstanceKey, V> received) {

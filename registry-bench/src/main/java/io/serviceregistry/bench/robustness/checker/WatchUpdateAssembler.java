@@ -25,9 +25,9 @@ public final class WatchUpdateAssembler {
         clear();
         boolean first = !started;
         started = true;
+        long revision = request.getResume().getRevision();
         return first && request.hasResume()
-                ? Optional.of(
-                        new DeliveredWatchUpdate.Resumed(request.getResume().getRevision()))
+                ? Optional.of(new DeliveredWatchUpdate.Resumed(revision))
                 : Optional.empty();
     }
 
@@ -48,15 +48,13 @@ public final class WatchUpdateAssembler {
                         response.getSynced().getHeader().getRevision(), Map.copyOf(snapshot)));
             }
             case CHANGES -> {
-                pendingEvents.addAll(response.getChanges().getEventsList());
-                if (!response.getChanges().getContinues()) {
-                    DeliveredWatchUpdate step = new DeliveredWatchUpdate.Changed(
-                            response.getChanges().getFromRevision(),
-                            response.getChanges().getToRevision(),
-                            response.getChanges().getCoalesced(),
-                            List.copyOf(pendingEvents));
+                var changes = response.getChanges();
+                pendingEvents.addAll(changes.getEventsList());
+                if (!changes.getContinues()) {
+                    List<WatchEvent> events = List.copyOf(pendingEvents);
                     pendingEvents.clear();
-                    return Optional.of(step);
+                    return Optional.of(new DeliveredWatchUpdate.Changed(
+                            changes.getFromRevision(), changes.getToRevision(), changes.getCoalesced(), events));
                 }
             }
             case BOOKMARK -> {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /**
  * Polls the status of every node many times per second, to track the leader, replication progress and state digests. {@link #poll} must be
@@ -80,11 +81,9 @@ public final class ClusterStatusPoller {
 
     /** Returns the node that reports itself as the leader of the highest known term, if any. */
     public Optional<String> leader() {
-        return nodes.stream()
-                .map(SingleNodeClient::node)
-                .filter(node -> status(node)
-                        .filter(status -> isLeader(status) && status.getTerm() == highestTerm.get())
-                        .isPresent())
+        Predicate<StatusResponse> leads = status -> isLeader(status) && status.getTerm() == highestTerm.get();
+        return nodes().stream()
+                .filter(node -> status(node).filter(leads).isPresent())
                 .findFirst();
     }
 

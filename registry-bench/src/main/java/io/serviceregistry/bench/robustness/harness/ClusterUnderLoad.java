@@ -7,11 +7,16 @@ import io.serviceregistry.bench.robustness.harness.FaultTestSettings.Mode;
 import io.serviceregistry.bench.robustness.inject.FaultInjectionEnvironment;
 import io.serviceregistry.bench.robustness.inject.FaultTargetCluster;
 import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
-import io.serviceregistry.bench.robustness.workload.RaftLogFiller;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.testkit.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,14 +26,14 @@ import java.util.function.Consumer;
 
 /** A cluster of node processes with a running workload, into which faults can be injected. */
 public final class ClusterUnderLoad extends MonitoredCluster implements FaultTargetCluster {
-    /** The interval between certificate renewals. */
-    private static final Duration CERTIFICATE_RENEWAL = Duration.ofSeconds(10);
 
     /**
      * The maximum TLS connection age, which is shorter than the lifetime of a root CA. Calls get a sixth of it to finish, which must exceed
      * the 2 s deadline of the late-renewing clients.
      */
     private static final Duration CONNECTION_AGE = Duration.ofSeconds(15);
+
+    private static final long RENEWAL_SECONDS = 10; // between certificate renewals
 
     private final ScheduledExecutorService renewer = DaemonThreadFactories.timer("certificates");
     private final Consumer<String> progress;
@@ -65,8 +70,8 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
     public void start() {
         super.start();
         cluster().certificates().ifPresent(files -> {
-            var unused = renewer.scheduleWithFixedDelay(
-                    files::renew, CERTIFICATE_RENEWAL.toSeconds(), CERTIFICATE_RENEWAL.toSeconds(), TimeUnit.SECONDS);
+            var unused =
+                    renewer.scheduleWithFixedDelay(files::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
         });
         workload.start(calls().get(0), progress);
     }
@@ -97,9 +102,21 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
         down.remove(node);
     }
 
+    /** Writes 2.8 MB that the history does not record, or less if some writes fail. */
     @Override
     public void growLog() {
-        RaftLogFiller.write(cluster());
+        InstanceSpec spec = InstanceSpec.of(InstanceKey.of("ballast", "b"))
+                .withLease(LeasePolicy.withoutTtl())
+                .withMetadata(Map.of("ballast", "x".repeat(7_000))); // metadata is limited to 8 KiB
+        try (RegistryClient client = cluster().client().name("ballast").build()) {
+            for (int i = 0; i < 400; i++) {
+                try {
+                    client.register(spec);
+                } catch (RegistryException e) {
+                    // Ignored: the remaining writes grow the log enough.
+                }
+            }
+        }
     }
 
     @Override
@@ -141,10 +158,9 @@ public final class ClusterUnderLoad extends MonitoredCluster implements FaultTar
         for (String node : nodes()) {
             if (!down.contains(node) && !process(node).isAlive()) {
                 down.add(node);
-                unexpectedExits.add(new GuaranteeViolation(
-                        "Availability",
-                        node + " exited unexpectedly with code "
-                                + process(node).exitCode().orElse(-1)));
+                int code = process(node).exitCode().orElse(-1);
+                unexpectedExits.add(
+                        new GuaranteeViolation("Availability", node + " exited unexpectedly with code " + code));
             }
         }
         violations.addAll(unexpectedExits);

@@ -34,12 +34,10 @@ public abstract class FaultScenario extends RobustnessScenario {
         start(cluster);
         injectFaults(schedule);
         report.count("terms with a leader", cluster.poller().termsWithLeader());
-        cluster.cluster()
-                .certificates()
-                .map(ClusterCertificates::renewals)
-                .ifPresent(renewals -> report.count(
-                        "certificate renewals, root CA rotations",
-                        renewals + ", " + renewals / ClusterCertificates.ROTATION_STEPS));
+        cluster.cluster().certificates().map(ClusterCertificates::renewals).ifPresent(renewals -> {
+            int rotations = renewals / ClusterCertificates.ROTATION_STEPS;
+            report.count("certificate renewals, root CA rotations", renewals + ", " + rotations);
+        });
         cluster.workload().addCounts(report);
         report.count("digests compared", cluster.digests().compared());
         load().stopAndCheck(cluster.cluster(), report);

@@ -35,7 +35,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The part of the workload that is recorded in the history: {@link RandomOperationClient}s that use all nodes or one node each, {@link ConcurrentReaders} on
@@ -114,15 +116,11 @@ public final class RecordedWorkload implements AutoCloseable {
             readers.put(node, new ConcurrentReaders(connect.apply(node), services, history, seeds.split()));
         }
         for (InstanceFilter filter : FILTERS) {
-            WatchRequest everything =
-                    WatchRequest.newBuilder().setFilter(filter).build();
+            var everything = WatchRequest.newBuilder().setFilter(filter).build();
             SplittableRandom random = seeds.split();
-            watchers.add(new ResumingWatcher(
-                    everything,
-                    () -> all.get(random.nextInt(all.size())),
-                    watchTimer,
-                    random,
-                    history.watch(watchers.size() + 1)));
+            Supplier<SingleNodeClient> anyNode = () -> all.get(random.nextInt(all.size()));
+            watchers.add(
+                    new ResumingWatcher(everything, anyNode, watchTimer, random, history.watch(watchers.size() + 1)));
         }
         httpWriters = plan.has(Mode.HTTP_WRITERS)
                 ? Optional.of(new ConcurrentHttpWriters(new RandomNodeHttpClient(cluster, seeds.split())))
@@ -143,15 +141,13 @@ public final class RecordedWorkload implements AutoCloseable {
         tokens.ifPresent(threads::execute);
         httpWriters.ifPresent(threads::execute);
         watchers.forEach(ResumingWatcher::open);
-        var unused = readTimer.scheduleAtFixedRate(
-                () -> {
-                    if (!suspended) {
-                        readers.values().forEach(ConcurrentReaders::read);
-                    }
-                },
-                0,
-                readInterval.toNanos(),
-                TimeUnit.NANOSECONDS);
+        var unused = readTimer.scheduleAtFixedRate(this::readOnce, 0, readInterval.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void readOnce() {
+        if (!suspended) {
+            readers.values().forEach(ConcurrentReaders::read);
+        }
     }
 
     public void suspend(boolean suspend) {
@@ -180,7 +176,7 @@ public final class RecordedWorkload implements AutoCloseable {
                 () -> writes() >= goal && history.lastWriteCallNanos() > startNanos);
     }
 
-    private long writes() {
+    public long writes() {
         return readers.keySet().stream().mapToLong(history::writesThrough).sum();
     }
 
@@ -211,15 +207,13 @@ public final class RecordedWorkload implements AutoCloseable {
 
     /** Waits until every node has served a few more writes and reads. Returns false on timeout. */
     public boolean awaitProgress() {
-        Map<String, Long> writes = new LinkedHashMap<>();
-        Map<String, Long> reads = new LinkedHashMap<>();
+        List<BooleanSupplier> goals = new ArrayList<>();
         for (String node : readers.keySet()) {
-            writes.put(node, history.writesThrough(node) + BASELINE_WRITES);
-            reads.put(node, history.readsThrough(node) + BASELINE_READS);
+            long writes = history.writesThrough(node) + BASELINE_WRITES;
+            long reads = history.readsThrough(node) + BASELINE_READS;
+            goals.add(() -> history.writesThrough(node) >= writes && history.readsThrough(node) >= reads);
         }
-        return Polling.until(() -> readers.keySet().stream()
-                .allMatch(node -> history.writesThrough(node) >= writes.getOrDefault(node, 0L)
-                        && history.readsThrough(node) >= reads.getOrDefault(node, 0L)));
+        return Polling.until(() -> goals.stream().allMatch(BooleanSupplier::getAsBoolean));
     }
 
     /** Stops the clients and readers, and waits for their in-flight requests. The watches keep running. */

@@ -23,6 +23,7 @@ import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
+import io.serviceregistry.testkit.Unchecked;
 import java.util.stream.Stream;
 
 /**
@@ -79,8 +80,7 @@ public record HistoryOp(Operation record, Kind kind) {
         if (record.getRequestCase() == Operation.RequestCase.REQUEST_NOT_SET) {
             throw new InvalidProtocolBufferException("an operation without a request");
         }
-        HistoryOp op =
-                new HistoryOp(record, Kind.valueOf(record.getRequestCase().name()));
+        var op = new HistoryOp(record, Kind.valueOf(record.getRequestCase().name()));
         op.kind.requests.parseFrom(op.requestBytes());
         op.kind.responses.parseFrom(record.getResponse());
         return op;
@@ -91,20 +91,12 @@ public record HistoryOp(Operation record, Kind kind) {
     }
 
     public Message request() {
-        return read(kind.requests, requestBytes());
+        return Unchecked.get(() -> kind.requests.parseFrom(requestBytes()));
     }
 
     /** Returns the parsed response message, or the default instance of its type if the operation did not succeed. */
     public Message response() {
-        return read(kind.responses, record.getResponse());
-    }
-
-    private static Message read(Parser<? extends Message> parser, ByteString bytes) {
-        try {
-            return parser.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("failed to parse an operation that was already validated", e);
-        }
+        return Unchecked.get(() -> kind.responses.parseFrom(record.getResponse()));
     }
 
     public RegisterRequest register() {
@@ -185,21 +177,15 @@ public record HistoryOp(Operation record, Kind kind) {
         String result = record.getReason().isEmpty()
                 ? record.getOutcome().name().substring("OUTCOME_".length())
                 : record.getReason();
-        return "%s of client %d through %s, called at %.3f s, %s%s: %s"
+        String position = " at %.3f s, revision %d, log index %d.%d"
                 .formatted(
-                        kind,
-                        record.getClient(),
-                        record.getNode(),
-                        callNanos() / 1e9,
-                        result,
-                        isOk()
-                                ? " at %.3f s, revision %d, log index %d.%d"
-                                        .formatted(
-                                                record.getReturnNanos() / 1e9,
-                                                record.getRevision(),
-                                                record.getLogIndex(),
-                                                record.getCommandIndex())
-                                : "",
-                        request().toString().replaceAll("\\s+", " ").trim());
+                        record.getReturnNanos() / 1e9,
+                        record.getRevision(),
+                        record.getLogIndex(),
+                        record.getCommandIndex());
+        String call = "%s of client %d through %s, called at %.3f s"
+                .formatted(kind, record.getClient(), record.getNode(), callNanos() / 1e9);
+        String request = request().toString().replaceAll("\\s+", " ").trim();
+        return call + ", " + result + (isOk() ? position : "") + ": " + request;
     }
 }

@@ -62,10 +62,9 @@ public final class HistoryWriter implements Closeable {
     private void write(HistoryRecord.Builder record) {
         HistoryRecord built = record.build();
         synchronized (this) {
-            if (closed) {
-                return;
+            if (!closed) {
+                Unchecked.run(() -> built.writeDelimitedTo(out));
             }
-            Unchecked.run(() -> built.writeDelimitedTo(out));
         }
     }
 

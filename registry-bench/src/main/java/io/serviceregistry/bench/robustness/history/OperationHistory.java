@@ -29,6 +29,13 @@ public record OperationHistory(
         SortedMap<Integer, List<WatchPiece>> watches,
         List<TokenUse> tokenUses,
         boolean truncated) {
+    public OperationHistory {
+        operations = operations.stream()
+                .sorted(Comparator.comparingLong(HistoryOp::callNanos))
+                .toList();
+        tokenUses = List.copyOf(tokenUses);
+    }
+
     /**
      * Reads a history file.
      *
@@ -61,19 +68,7 @@ public record OperationHistory(
             } catch (InvalidProtocolBufferException e) {
                 truncated = true;
             }
-            return of(first.getHeader(), operations, watches, tokenUses, truncated);
+            return new OperationHistory(first.getHeader(), operations, watches, tokenUses, truncated);
         }
-    }
-
-    /** Creates a history from its parts, and sorts the operations by call time. */
-    public static OperationHistory of(
-            HistoryHeader header,
-            List<HistoryOp> operations,
-            SortedMap<Integer, List<WatchPiece>> watches,
-            List<TokenUse> tokenUses,
-            boolean truncated) {
-        List<HistoryOp> byCall = new ArrayList<>(operations);
-        byCall.sort(Comparator.comparingLong(HistoryOp::callNanos));
-        return new OperationHistory(header, List.copyOf(byCall), watches, List.copyOf(tokenUses), truncated);
     }
 }

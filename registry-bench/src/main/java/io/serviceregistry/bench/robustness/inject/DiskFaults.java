@@ -61,15 +61,8 @@ public final class DiskFaults {
     private static InjectedFault failLogWrites(
             FaultTargetCluster target, List<String> victims, RandomGenerator random) {
         String log = openLog(target.dataDirectory(victims.get(0))).toString();
-        return failing(
-                target,
-                victims.get(0),
-                "-P",
-                log,
-                "-e",
-                "trace=write,pwrite64",
-                "-e",
-                "inject=write,pwrite64:error=ENOSPC");
+        String inject = "inject=write,pwrite64:error=ENOSPC";
+        return failing(target, victims.get(0), "-P", log, "-e", "trace=write,pwrite64", "-e", inject);
     }
 
     private static InjectedFault failing(FaultTargetCluster target, String node, String... options) {
@@ -86,10 +79,8 @@ public final class DiskFaults {
         return new InjectedFault(Duration.ofSeconds(1), () -> {
             Polling.until(EXIT_TIMEOUT, () -> !target.process(node).isAlive());
             undo.run();
-            Polling.until(
-                    EXIT_TIMEOUT,
-                    () -> !target.process(node)
-                            .isAlive()); // the exit of a traced process may only show after strace detaches
+            // The exit of a traced process may only show after strace detaches.
+            Polling.until(EXIT_TIMEOUT, () -> !target.process(node).isAlive());
             Optional<String> problem = checkExitCode(target, node);
             target.restart(node);
             return problem;

@@ -19,22 +19,12 @@ import java.util.Optional;
  * Runs nodes with {@code libfaketime}, so that the wall clock of each running node can be shifted independently. Monotonic clocks are not
  * affected. The library rereads the node's offset from a file every second. Not thread-safe.
  */
-public final class FakeWallClocks implements NodeEnvironment {
+public record FakeWallClocks(NodeEnvironment site, Path directory, Path library) implements NodeEnvironment {
     /** The maximum time after {@link #shift} until a node sees its new clock offset. */
     public static final Duration MAX_SHIFT_DELAY = Duration.ofSeconds(2);
 
     private static final Path LIBRARIES = Path.of("/usr/lib");
     private static final String LIBRARY = "faketime/libfaketime.so.1";
-
-    private final NodeEnvironment site;
-    private final Path directory;
-    private final Path library;
-
-    private FakeWallClocks(NodeEnvironment site, Path directory, Path library) {
-        this.site = site;
-        this.directory = directory;
-        this.library = library;
-    }
 
     /**
      * Wraps a site, so that its nodes start with libfaketime.
@@ -43,7 +33,7 @@ public final class FakeWallClocks implements NodeEnvironment {
      * @throws IllegalStateException if libfaketime is not installed
      */
     public static FakeWallClocks of(NodeEnvironment site, Path directory) {
-        return new FakeWallClocks(site, directory, library());
+        return new FakeWallClocks(site, directory, findLibrary());
     }
 
     /** Returns the reason why clocks cannot be shifted on this machine, or empty if a trial with a JVM succeeds. */
@@ -98,7 +88,7 @@ public final class FakeWallClocks implements NodeEnvironment {
         return directory.resolve(nodeId + ".clock");
     }
 
-    private static Path library() {
+    private static Path findLibrary() {
         List<Path> directories = new ArrayList<>(List.of(LIBRARIES));
         try (DirectoryStream<Path> architectures = Files.newDirectoryStream(LIBRARIES, "*-linux-*")) {
             architectures.forEach(directories::add);

@@ -2,6 +2,7 @@ package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.SmallDisk;
+import io.serviceregistry.testkit.Unchecked;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -109,16 +110,8 @@ public final class FaultInjectionEnvironment implements AutoCloseable {
     /** Runs the cleanup actions. Idempotent and thread-safe. */
     @Override
     public synchronized void close() {
-        RuntimeException failure = null;
-        while (!cleanups.isEmpty()) {
-            try {
-                cleanups.pop().run();
-            } catch (RuntimeException e) {
-                failure = e;
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
+        List<Runnable> pending = List.copyOf(cleanups);
+        cleanups.clear();
+        Unchecked.cleanUpAll(pending, Runnable::run);
     }
 }

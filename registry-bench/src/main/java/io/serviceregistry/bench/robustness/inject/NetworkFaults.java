@@ -33,10 +33,9 @@ public final class NetworkFaults {
                 fromOthers(target, victims, (other, node) -> target.network().dropPackets(other, node, percent));
             }),
             // Every packet from a peer to the node resets its TCP connection.
-            kind(
-                    "connection resets",
-                    VictimScope.ONE,
-                    (target, victims, random) -> fromOthers(target, victims, target.network()::reset)),
+            kind("connection resets", VictimScope.ONE, (target, victims, random) -> {
+                fromOthers(target, victims, target.network()::reset);
+            }),
             // Limits a node's outgoing bandwidth, so that its packets are queued for up to 0.4 s.
             FaultType.of("limited bandwidth", VictimScope.ONE, (target, victims, random) -> {
                         target.markFaulty(victims.get(0));

@@ -2,12 +2,14 @@ package io.serviceregistry.bench.robustness.inject;
 
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.SystemCommand;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Runs each node in its own Linux network namespace, so that it can be partitioned from its peers while clients still reach it.
@@ -38,24 +40,22 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
 
     /** Returns the reason why network namespaces are unavailable to this user on this machine, or empty if a trial succeeds. */
     public static Optional<String> unavailableReason() {
-        try (NetworkNamespaces trial = create(1)) {
-            trial.isolate("n1");
-            trial.heal("n1");
-            return Optional.empty();
-        } catch (IllegalStateException | UncheckedIOException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
+        return Unchecked.findFailure(() -> {
+            try (NetworkNamespaces trial = create(1)) {
+                trial.isolate("n1");
+                trial.heal("n1");
+            }
+        });
     }
 
     /** Returns the reason why connections between nodes cannot be redirected through the root namespace, or empty if a trial succeeds. */
     public static Optional<String> redirectUnavailableReason() {
-        try (NetworkNamespaces trial = create(2)) {
-            trial.redirect("n1", "n2");
-            trial.clearRedirects("n1");
-            return Optional.empty();
-        } catch (IllegalStateException | UncheckedIOException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
+        return Unchecked.findFailure(() -> {
+            try (NetworkNamespaces trial = create(2)) {
+                trial.redirect("n1", "n2");
+                trial.clearRedirects("n1");
+            }
+        });
     }
 
     /**
@@ -123,9 +123,8 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
 
     @Override
     public List<String> command(String nodeId, List<String> command) {
-        List<String> inside = new ArrayList<>(List.of("ip", "netns", "exec", namespace(nodeId)));
-        inside.addAll(command);
-        return inside;
+        return Stream.concat(Stream.of("ip", "netns", "exec", namespace(nodeId)), command.stream())
+                .toList();
     }
 
     /** Partitions a node from its peers, in both directions and on all ports. Clients can still reach it. */
@@ -141,10 +140,8 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
 
     /** Randomly drops the given percentage of the packets from one node to another. */
     public void dropPackets(String from, String to, int percent) {
-        iptables(
-                to,
-                "-A INPUT -s " + host(from)
-                        + " -m statistic --mode random --probability %.2f -j DROP".formatted(percent / 100.0));
+        String drop = " -m statistic --mode random --probability %.2f -j DROP".formatted(percent / 100.0);
+        iptables(to, "-A INPUT -s " + host(from) + drop);
     }
 
     /** Responds to every TCP packet from one node to another with a connection reset. */
@@ -208,17 +205,9 @@ public final class NetworkNamespaces implements NodeEnvironment, AutoCloseable {
      */
     @Override
     public void close() {
-        RuntimeException failure = null;
-        for (String namespace : List.copyOf(created)) {
-            try {
-                SystemCommand.run("ip netns del " + namespace);
-                created.remove(namespace);
-            } catch (IllegalStateException | UncheckedIOException e) {
-                failure = e;
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
+        Unchecked.cleanUpAll(List.copyOf(created), namespace -> {
+            SystemCommand.run("ip netns del " + namespace);
+            created.remove(namespace);
+        });
     }
 }

@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +53,7 @@ public final class PowerLossDisks implements AutoCloseable {
     private final Path memory;
     private final Path images;
     private final Map<String, FileTime> syncedAt = new HashMap<>();
-    private final List<Path> mounted = new ArrayList<>();
+    private final Deque<Path> mounted = new ArrayDeque<>(); // newest first, which is the order of unmounting
 
     private PowerLossDisks(Path directory) {
         this.directory = directory;
@@ -63,17 +63,14 @@ public final class PowerLossDisks implements AutoCloseable {
 
     /** Returns the reason why power cuts cannot be simulated by this user on this machine, or empty if a trial succeeds. */
     public static Optional<String> unavailableReason() {
-        try {
+        return Unchecked.findFailure(() -> {
             Path trial = Files.createTempDirectory("registry-power-");
             try (PowerLossDisks disks = create(trial, List.of("n1"))) {
                 disks.cut(Map.of(), new SplittableRandom(0));
-                return Optional.empty();
             } finally {
                 DirectoryDeleter.delete(trial);
             }
-        } catch (IOException | IllegalStateException | UncheckedIOException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
-        }
+        });
     }
 
     /**
@@ -95,12 +92,10 @@ public final class PowerLossDisks implements AutoCloseable {
                 SystemCommand.run("truncate -s " + SIZE + ' ' + image);
                 SystemCommand.run("mkfs.ext4 -q -F -J size=4 -N 8192 " + image);
                 disks.mount(disks.disk(nodeId), MOUNT + image + ' ');
-                Files.delete(disks.disk(nodeId).resolve("lost+found")); // a node rejects unknown files
+                Unchecked.run(
+                        () -> Files.delete(disks.disk(nodeId).resolve("lost+found"))); // a node rejects unknown files
             }
             return disks;
-        } catch (IOException e) {
-            disks.close();
-            throw new UncheckedIOException(e);
         } catch (IllegalStateException | UncheckedIOException e) {
             disks.close();
             throw e;
@@ -165,17 +160,13 @@ public final class PowerLossDisks implements AutoCloseable {
     private void mount(Path point, String command) {
         Unchecked.run(() -> Files.createDirectories(point));
         SystemCommand.run(command + point);
-        mounted.add(point);
+        mounted.push(point);
     }
 
     /** Unmounts a file system, with retries, because a killed process may hold its files open for a moment. */
     private void unmount(Path point) {
-        Polling.retry(
-                "unmount " + point,
-                UNMOUNT_TIMEOUT,
-                RETRY_INTERVAL,
-                IllegalStateException.class,
-                () -> SystemCommand.run("umount " + point));
+        Runnable umount = () -> SystemCommand.run("umount " + point);
+        Polling.retry("unmount " + point, UNMOUNT_TIMEOUT, RETRY_INTERVAL, IllegalStateException.class, umount);
         mounted.remove(point);
     }
 
@@ -186,18 +177,6 @@ public final class PowerLossDisks implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
-        RuntimeException failure = null;
-        List<Path> lastFirst = new ArrayList<>(mounted);
-        Collections.reverse(lastFirst);
-        for (Path point : lastFirst) {
-            try {
-                unmount(point);
-            } catch (IllegalStateException e) {
-                failure = e;
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
+        Unchecked.cleanUpAll(List.copyOf(mounted), this::unmount);
     }
 }

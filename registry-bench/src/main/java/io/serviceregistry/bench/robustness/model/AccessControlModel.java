@@ -23,36 +23,21 @@ record AccessControlModel(ModelState state) {
     Optional<ErrorReason> authorize(LoggedCommand command) {
         Identity caller = command.getCaller();
         return switch (command.getCommandCase()) {
-            case REGISTER ->
-                authorize(
-                        caller,
-                        Verb.VERB_REGISTER,
-                        command.getRegister().getSpec().getKey());
-            case UPDATE ->
-                authorize(caller, Verb.VERB_REGISTER, command.getUpdate().getKey());
+            case REGISTER -> authorizeRegister(command.getRegister().getSpec().getKey(), caller);
+            case UPDATE -> authorizeRegister(command.getUpdate().getKey(), caller);
             case REPORT_CHECK ->
-                command.hasCaller()
-                        ? authorize(
-                                caller,
-                                Verb.VERB_REGISTER,
-                                command.getReportCheck().getKey())
-                        : Optional.empty();
-            case DEREGISTER ->
-                authorize(caller, Verb.VERB_REGISTER, command.getDeregister().getKey());
-            case SET_OVERRIDE ->
-                authorize(caller, Verb.VERB_OPERATE, command.getSetOverride().getKey());
-            case CLEAR_OVERRIDE ->
-                authorize(caller, Verb.VERB_OPERATE, command.getClearOverride().getKey());
+                command.hasCaller() ? authorizeRegister(command.getReportCheck().getKey(), caller) : Optional.empty();
+            case DEREGISTER -> authorizeRegister(command.getDeregister().getKey(), caller);
+            case SET_OVERRIDE -> authorizeOverride(command.getSetOverride().getKey(), caller);
+            case CLEAR_OVERRIDE -> authorizeOverride(command.getClearOverride().getKey(), caller);
             case SET_WIDE_OVERRIDE ->
-                authorizeOverride(caller, command.getSetWideOverride().getScope());
+                authorizeOverride(command.getSetWideOverride().getScope(), caller);
             case CLEAR_WIDE_OVERRIDE ->
-                authorizeOverride(caller, command.getClearWideOverride().getScope());
-            case RELEASE_HOLD ->
-                authorize(
-                        caller,
-                        Verb.VERB_OPERATE,
-                        command.getReleaseHold().getNamespace(),
-                        command.getReleaseHold().getService());
+                authorizeOverride(command.getClearWideOverride().getScope(), caller);
+            case RELEASE_HOLD -> {
+                var hold = command.getReleaseHold();
+                yield authorize(caller, Verb.VERB_OPERATE, hold.getNamespace(), hold.getService());
+            }
             case SET_GRANT, REVOKE_GRANT, SET_CLOSED -> {
                 boolean enforcedByLeader =
                         !command.hasCaller() && command.getSetClosed().getClosed();
@@ -62,11 +47,15 @@ record AccessControlModel(ModelState state) {
         };
     }
 
-    private Optional<ErrorReason> authorize(Identity caller, Verb verb, InstanceKey key) {
-        return authorize(caller, verb, key.getNamespace(), key.getService());
+    private Optional<ErrorReason> authorizeRegister(InstanceKey key, Identity caller) {
+        return authorize(caller, Verb.VERB_REGISTER, key.getNamespace(), key.getService());
     }
 
-    private Optional<ErrorReason> authorizeOverride(Identity caller, WideScope wide) {
+    private Optional<ErrorReason> authorizeOverride(InstanceKey key, Identity caller) {
+        return authorize(caller, Verb.VERB_OPERATE, key.getNamespace(), key.getService());
+    }
+
+    private Optional<ErrorReason> authorizeOverride(WideScope wide, Identity caller) {
         ModelOverrideScope scope = ModelOverrideScope.of(wide);
         return authorize(caller, Verb.VERB_OPERATE, scope.namespace(), wide.hasService() ? scope.name() : ALL);
     }
@@ -139,9 +128,7 @@ record AccessControlModel(ModelState state) {
     }
 
     void removeExpired() {
-        done(state.grants
-                .values()
-                .removeIf(grant -> grant.getExpiresAtMillis() != 0 && grant.getExpiresAtMillis() <= state.nowMillis));
+        done(state.grants.values().removeIf(grant -> state.isDue(grant.getExpiresAtMillis())));
     }
 
     private Outcome done(boolean changed) {

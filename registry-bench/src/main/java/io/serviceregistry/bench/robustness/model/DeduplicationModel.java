@@ -29,11 +29,8 @@ record DeduplicationModel(ModelState state) {
 
     /** Returns a registration without its expected revision, and any other command as it is. */
     static LoggedCommand unconditional(LoggedCommand command) {
-        return command.hasRegister()
-                ? command.toBuilder()
-                        .setRegister(command.getRegister().toBuilder().clearExpectedRevision())
-                        .build()
-                : command;
+        var register = command.getRegister().toBuilder().clearExpectedRevision();
+        return command.hasRegister() ? command.toBuilder().setRegister(register).build() : command;
     }
 
     private static LoggedCommand payload(LoggedCommand command) {
@@ -96,17 +93,15 @@ record DeduplicationModel(ModelState state) {
                     .setCheckAtMillis(state.nowMillis + state.settings.getRequestWindowMillis()));
         }
         state.commands.put(key(request), command);
-        state.requests.put(
-                key(request),
-                RequestRecord.newBuilder()
-                        .setClientId(request.getClientId())
-                        .setSequence(request.getSequence())
-                        .setAppliedAtMillis(reported.timeMillis())
-                        .setRevision(reported.revision())
-                        .setLogIndex(reported.position().logIndex())
-                        .setCommandIndex(reported.position().commandIndex())
-                        .setOutcome(outcome)
-                        .build());
+        RequestRecord.Builder stored = RequestRecord.newBuilder()
+                .setClientId(request.getClientId())
+                .setSequence(request.getSequence())
+                .setAppliedAtMillis(reported.timeMillis())
+                .setRevision(reported.revision())
+                .setLogIndex(reported.position().logIndex())
+                .setCommandIndex(reported.position().commandIndex())
+                .setOutcome(outcome);
+        state.requests.put(key(request), stored.build());
     }
 
     private void put(ClientRecord.Builder client) {

@@ -19,13 +19,10 @@ record HealthCheckModel(ModelState state) {
 
     /** Returns the feature level that a registration or update with these health checks requires. */
     static int levelOf(List<Check> checks, boolean hasOrigin) {
-        return hasOrigin
-                        || checks.stream()
-                                .anyMatch(check -> check.hasProbe()
-                                        || check.getRemoveAfterMillis() != 0
-                                        || check.getSinceMillis() != 0)
-                ? LEVEL
-                : ModelState.FIRST_LEVEL;
+        boolean needed = checks.stream()
+                .anyMatch(
+                        check -> check.hasProbe() || check.getRemoveAfterMillis() != 0 || check.getSinceMillis() != 0);
+        return hasOrigin || needed ? LEVEL : ModelState.FIRST_LEVEL;
     }
 
     /** Merges the health checks of a request with the stored ones, and returns the spec to store, or empty if a probe is rejected. */
@@ -63,9 +60,8 @@ record HealthCheckModel(ModelState state) {
                             .setStatus(report.getStatus())
                             .setOutput(report.getOutput())
                             .setSinceMillis(sinceMillis);
-                    return spec.toBuilder()
-                            .setChecks(spec.getChecksList().indexOf(check), next)
-                            .build();
+                    int index = spec.getChecksList().indexOf(check);
+                    return spec.toBuilder().setChecks(index, next).build();
                 });
     }
 

@@ -33,8 +33,7 @@ record LeaseModel(
             leaseId += delta;
             LeaseRecord lease = state.leases.get(leaseId);
             if (lease != null) {
-                renew(lease);
-                recover(lease, renewed);
+                renew(lease, renewed);
             } else if (state.replaced.containsKey(leaseId)) {
                 renewed.addReplaced(leaseId);
             } else {
@@ -49,17 +48,13 @@ record LeaseModel(
         return Outcome.newBuilder().setRenewed(renewed).build();
     }
 
-    private void renew(LeaseRecord lease) {
+    private void renew(LeaseRecord lease, Renewed.Builder renewed) {
         LeaseRecord.Builder next = lease.toBuilder().setRenewals(lease.getRenewals() + 1);
         if (lease.getTtlMillis() != 0) {
             next.setDeadlineMillis(state.nowMillis + lease.getTtlMillis());
         }
         state.leases.put(lease.getLeaseId(), next.build());
-    }
-
-    private void recover(LeaseRecord lease, Renewed.Builder renewed) {
-        ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
-        InstanceRecord instance = state.instance(name);
+        InstanceRecord instance = state.instance(lease);
         if (instance.hasLapsedAtMillis()) {
             changes.modify(instance.toBuilder().clearLapsedAtMillis(), ChangeReason.CHANGE_REASON_RECOVERED);
             preservation.recovered(lease.getLeaseId());
@@ -76,9 +71,8 @@ record LeaseModel(
         SortedSet<String> zones = new TreeSet<>();
         for (LeaseRef seen : command.getLeasesList()) {
             findIfNotRenewed(seen).filter(this::expireIfDue).ifPresent(lease -> {
-                ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
-                affected.add(name.service());
-                zones.add(state.instance(name).getSpec().getZone());
+                affected.add(ModelInstanceKey.of(lease.getKey()).service());
+                zones.add(state.instance(lease).getSpec().getZone());
             });
         }
         if (preservation.usesZoneRule() && !affected.isEmpty()) {
@@ -110,8 +104,7 @@ record LeaseModel(
     }
 
     private boolean expireIfDue(LeaseRecord lease) {
-        ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
-        InstanceRecord instance = state.instance(name);
+        InstanceRecord instance = state.instance(lease);
         if (instance.hasLapsedAtMillis() || state.expiresAt(lease) > state.nowMillis) {
             return false;
         }
@@ -123,8 +116,7 @@ record LeaseModel(
     }
 
     private void removeIfDue(LeaseRecord lease) {
-        ModelInstanceKey name = ModelInstanceKey.of(lease.getKey());
-        InstanceRecord instance = state.instance(name);
+        InstanceRecord instance = state.instance(lease);
         InstanceSpec spec = instance.getSpec();
         if (instance.hasLapsedAtMillis()
                 && spec.hasRemoveAfterMillis()
@@ -137,7 +129,7 @@ record LeaseModel(
         if (command.getProposerTerm() == state.term && state.startedTerm == state.term) {
             for (long leaseId : command.getLeaseIdsList()) {
                 LeaseRecord lease = state.leases.get(leaseId);
-                if (lease != null && checks.isDue(state.instance(ModelInstanceKey.of(lease.getKey())))) {
+                if (lease != null && checks.isDue(state.instance(lease))) {
                     removeUnlessPreserved(lease);
                 }
             }
@@ -167,13 +159,13 @@ record LeaseModel(
     private List<InstanceRecord> expiredInstances(ModelServiceKey service) {
         return preservation.of(service).stream()
                 .flatMap(expiry -> Stream.ofNullable(state.leases.get(expiry.getLeaseId())))
-                .map(lease -> state.instance(ModelInstanceKey.of(lease.getKey())))
+                .map(state::instance)
                 .toList();
     }
 
     private void touchExpired(ModelServiceKey service) {
         for (InstanceRecord instance : expiredInstances(service)) {
-            changes.touch(ModelInstanceKey.of(instance.getSpec().getKey()), ChangeReason.CHANGE_REASON_HELD);
+            changes.touch(ModelInstanceKey.of(instance), ChangeReason.CHANGE_REASON_HELD);
             if (instance.getModifiedRevision() != changes.revisionAfter()) {
                 changes.modify(instance.toBuilder(), ChangeReason.CHANGE_REASON_HELD);
             }

@@ -55,7 +55,7 @@ final class ModelChangeCollector {
 
     /** Marks an instance as modified, and stores its new state. */
     void modify(InstanceRecord.Builder instance, ChangeReason reason) {
-        touch(ModelInstanceKey.of(instance.getSpec().getKey()), reason);
+        touch(ModelInstanceKey.of(instance.build()), reason);
         state.put(instance.setModifiedRevision(revisionAfter())
                 .setModifiedAtMillis(state.nowMillis)
                 .setReason(reason.getNumber())

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.model;
 
 import io.serviceregistry.proto.log.v1.InstanceKey;
+import io.serviceregistry.proto.log.v1.InstanceRecord;
 import java.util.Comparator;
 
 /** The identity of an instance in the model: its service and its instance id. */
@@ -8,6 +9,10 @@ public record ModelInstanceKey(ModelServiceKey service, String id) implements Co
     private static final String DEFAULT_NAMESPACE = "default";
     private static final Comparator<ModelInstanceKey> ORDER =
             Comparator.comparing(ModelInstanceKey::service).thenComparing(ModelInstanceKey::id);
+
+    static ModelInstanceKey of(InstanceRecord instance) {
+        return of(instance.getSpec().getKey());
+    }
 
     public static ModelInstanceKey of(InstanceKey key) {
         return new ModelInstanceKey(new ModelServiceKey(key.getNamespace(), key.getService()), key.getInstanceId());

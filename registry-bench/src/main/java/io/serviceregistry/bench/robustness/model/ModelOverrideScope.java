@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.model;
 
 import io.serviceregistry.proto.log.v1.InstanceKey;
+import io.serviceregistry.proto.log.v1.InstanceSpec;
 import io.serviceregistry.proto.log.v1.WideScope;
 import java.util.Comparator;
 
@@ -29,24 +30,20 @@ record ModelOverrideScope(Kind kind, String namespace, String name, String id)
     }
 
     static ModelOverrideScope of(WideScope scope) {
+        var service = scope.getService();
+        var zone = scope.getZone();
         return scope.hasService()
-                ? new ModelOverrideScope(
-                        Kind.SERVICE,
-                        scope.getService().getNamespace(),
-                        scope.getService().getService(),
-                        "")
-                : new ModelOverrideScope(
-                        Kind.ZONE,
-                        scope.getZone().getNamespace(),
-                        scope.getZone().getZone(),
-                        "");
+                ? new ModelOverrideScope(Kind.SERVICE, service.getNamespace(), service.getService(), "")
+                : new ModelOverrideScope(Kind.ZONE, zone.getNamespace(), zone.getZone(), "");
     }
 
     boolean isWide() {
         return kind != Kind.INSTANCE;
     }
 
-    boolean covers(InstanceKey key, String zone) {
+    boolean covers(InstanceSpec spec) {
+        InstanceKey key = spec.getKey();
+        String zone = spec.getZone();
         return namespace.equals(key.getNamespace())
                 && switch (kind) {
                     case INSTANCE -> name.equals(key.getService()) && id.equals(key.getInstanceId());

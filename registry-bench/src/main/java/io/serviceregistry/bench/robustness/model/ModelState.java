@@ -13,12 +13,12 @@ import io.serviceregistry.proto.log.v1.RequestRecord;
 import io.serviceregistry.proto.log.v1.SnapshotHeader;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The mutable state of the model: the tables of docs/internals/model.md, with rows in the snapshot format. */
 final class ModelState {
@@ -79,28 +79,40 @@ final class ModelState {
         return afterMillis == 0 ? 0 : nowMillis + afterMillis;
     }
 
+    /** Returns true if a time from {@link #expiryAfter} has been reached. */
+    boolean isDue(long expiresAtMillis) {
+        return expiresAtMillis != 0 && expiresAtMillis <= nowMillis;
+    }
+
+    Stream<InstanceRecord> allInstances() {
+        return services.values().stream().flatMap(service -> service.values().stream());
+    }
+
+    NavigableMap<String, InstanceRecord> members(ModelServiceKey service) {
+        return services.getOrDefault(service, new TreeMap<>());
+    }
+
     int instances() {
         return services.values().stream().mapToInt(Map::size).sum();
     }
 
     int sizeOf(ModelServiceKey service) {
-        return services.getOrDefault(service, new TreeMap<>()).size();
+        return members(service).size();
     }
 
     Optional<InstanceRecord> find(ModelInstanceKey name) {
-        NavigableMap<String, InstanceRecord> members = services.get(name.service());
-        return members == null ? Optional.empty() : Optional.ofNullable(members.get(name.id()));
+        return Optional.ofNullable(members(name.service()).get(name.id()));
     }
 
     void put(InstanceRecord instance) {
-        ModelInstanceKey name = ModelInstanceKey.of(instance.getSpec().getKey());
+        ModelInstanceKey name = ModelInstanceKey.of(instance);
         services.computeIfAbsent(name.service(), none -> new TreeMap<>()).put(name.id(), instance);
         modified.put(name.service(), instance.getModifiedRevision());
     }
 
     void remove(ModelInstanceKey name, long atRevision) {
-        NavigableMap<String, InstanceRecord> members = services.get(name.service());
-        if (members != null && members.remove(name.id()) != null) {
+        NavigableMap<String, InstanceRecord> members = members(name.service());
+        if (members.remove(name.id()) != null) {
             modified.put(name.service(), atRevision);
             if (members.isEmpty()) {
                 services.remove(name.service());
@@ -121,22 +133,15 @@ final class ModelState {
         return new RequestKey(request.getClientId(), request.getSequence());
     }
 
-    void load(List<SnapshotRecord> records) {
-        records.forEach(this::load);
-    }
-
-    private void load(SnapshotRecord record) {
+    void load(SnapshotRecord record) {
         switch (record.getRecordCase()) {
             case HEADER -> load(record.getHeader());
-            case SERVICE ->
-                modified.put(
-                        new ModelServiceKey(
-                                record.getService().getNamespace(),
-                                record.getService().getService()),
-                        record.getService().getModifiedRevision());
+            case SERVICE -> {
+                var row = record.getService();
+                modified.put(new ModelServiceKey(row.getNamespace(), row.getService()), row.getModifiedRevision());
+            }
             case INSTANCE -> {
-                ModelInstanceKey name =
-                        ModelInstanceKey.of(record.getInstance().getSpec().getKey());
+                ModelInstanceKey name = ModelInstanceKey.of(record.getInstance());
                 services.computeIfAbsent(name.service(), none -> new TreeMap<>())
                         .put(name.id(), record.getInstance());
             }
@@ -190,6 +195,10 @@ final class ModelState {
         evictedUntilMillis = header.getForgottenUntilMillis();
         level = header.hasFeatureLevel() ? header.getFeatureLevel() : FIRST_LEVEL;
         settings = header.getSettings();
+    }
+
+    InstanceRecord instance(LeaseRecord lease) {
+        return instance(ModelInstanceKey.of(lease.getKey()));
     }
 
     /** Returns an instance that must exist. */

@@ -7,8 +7,5 @@ import io.serviceregistry.proto.log.v1.Status;
  *
  * @param expiresAtMillis the registry time at which the override expires, or 0 for never
  */
-record ModelStatusOverride(ModelOverrideScope scope, Status status, String reason, String owner, long expiresAtMillis) {
-    boolean isExpiredAt(long nowMillis) {
-        return expiresAtMillis != 0 && expiresAtMillis <= nowMillis;
-    }
-}
+record ModelStatusOverride(
+        ModelOverrideScope scope, Status status, String reason, String owner, long expiresAtMillis) {}

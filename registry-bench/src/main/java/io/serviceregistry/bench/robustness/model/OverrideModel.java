@@ -40,10 +40,8 @@ record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel r
      * Applies a change to the status overrides, and marks as modified each instance whose effective override changes.
      */
     private void change(ModelOverrideScope scope, Runnable change) {
-        List<InstanceRecord> members = state.services.values().stream()
-                .flatMap(service -> service.values().stream())
-                .filter(instance -> scope.covers(
-                        instance.getSpec().getKey(), instance.getSpec().getZone()))
+        List<InstanceRecord> members = state.allInstances()
+                .filter(instance -> scope.covers(instance.getSpec()))
                 .toList();
         List<Instance> viewsBefore = members.stream().map(reads::withoutLease).toList();
         List<Optional<ModelStatusOverride>> overridesBefore =
@@ -52,7 +50,7 @@ record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel r
         for (int i = 0; i < members.size(); i++) {
             InstanceRecord instance = members.get(i);
             if (!reads.effectiveOverride(instance).equals(overridesBefore.get(i))) {
-                ModelInstanceKey name = ModelInstanceKey.of(instance.getSpec().getKey());
+                ModelInstanceKey name = ModelInstanceKey.of(instance);
                 changes.touch(name, Optional.of(viewsBefore.get(i)), ChangeReason.CHANGE_REASON_OVERRIDDEN);
                 changes.modify(instance.toBuilder(), ChangeReason.CHANGE_REASON_OVERRIDDEN);
             }
@@ -61,7 +59,7 @@ record OverrideModel(ModelState state, ModelChangeCollector changes, ReadModel r
 
     void removeExpired() {
         state.overrides.values().stream()
-                .filter(override -> override.isExpiredAt(state.nowMillis))
+                .filter(override -> state.isDue(override.expiresAtMillis()))
                 .map(ModelStatusOverride::scope)
                 .toList()
                 .forEach(this::clear);

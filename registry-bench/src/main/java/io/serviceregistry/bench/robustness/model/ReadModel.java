@@ -2,12 +2,10 @@ package io.serviceregistry.bench.robustness.model;
 
 import io.serviceregistry.proto.log.v1.InstanceRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
-import io.serviceregistry.proto.log.v1.MetadataEntry;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.Check;
 import io.serviceregistry.proto.v1.CheckStatus;
 import io.serviceregistry.proto.v1.EffectiveStatus;
-import io.serviceregistry.proto.v1.Endpoint;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
@@ -60,10 +58,7 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
     }
 
     boolean isHeld(InstanceRecord instance) {
-        return instance.hasLapsedAtMillis()
-                && preservation.preserves(
-                        instance.getLeaseId(),
-                        ModelInstanceKey.of(instance.getSpec().getKey()).service());
+        return instance.hasLapsedAtMillis() && preservation.preserves(instance);
     }
 
     static boolean isHealthy(EffectiveStatus status) {
@@ -72,36 +67,29 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
 
     Optional<ModelStatusOverride> effectiveOverride(InstanceRecord instance) {
         return state.overrides.values().stream()
-                .filter(candidate -> candidate
-                        .scope()
-                        .covers(instance.getSpec().getKey(), instance.getSpec().getZone()))
+                .filter(candidate -> candidate.scope().covers(instance.getSpec()))
                 .max(Comparator.comparing((ModelStatusOverride candidate) -> ofStatus(candidate.status()))
                         .thenComparing(candidate -> candidate.scope().kind(), Comparator.reverseOrder()));
     }
 
     private static EffectiveStatus statusIfAlive(InstanceRecord instance, Optional<ModelStatusOverride> candidate) {
         EffectiveStatus own = ownStatus(instance.getSpec());
-        EffectiveStatus wanted = candidate
-                .map(effectiveOverride -> ofStatus(effectiveOverride.status()))
-                .orElse(own);
+        EffectiveStatus wanted = candidate.map(each -> ofStatus(each.status())).orElse(own);
         return wanted.compareTo(own) > 0 ? wanted : own;
     }
 
     private static EffectiveStatus ownStatus(io.serviceregistry.proto.log.v1.InstanceSpec spec) {
-        boolean critical = has(spec, io.serviceregistry.proto.log.v1.CheckStatus.CHECK_STATUS_CRITICAL);
-        if (critical) {
+        if (has(spec, CheckStatus.CHECK_STATUS_CRITICAL)) {
             return EffectiveStatus.EFFECTIVE_STATUS_DOWN;
         }
         EffectiveStatus reported = ofStatus(spec.getStatus());
-        return reported == EffectiveStatus.EFFECTIVE_STATUS_UP
-                        && has(spec, io.serviceregistry.proto.log.v1.CheckStatus.CHECK_STATUS_WARNING)
+        return reported == EffectiveStatus.EFFECTIVE_STATUS_UP && has(spec, CheckStatus.CHECK_STATUS_WARNING)
                 ? EffectiveStatus.EFFECTIVE_STATUS_WARN
                 : reported;
     }
 
-    private static boolean has(
-            io.serviceregistry.proto.log.v1.InstanceSpec spec, io.serviceregistry.proto.log.v1.CheckStatus status) {
-        return spec.getChecksList().stream().anyMatch(check -> check.getStatus() == status);
+    private static boolean has(io.serviceregistry.proto.log.v1.InstanceSpec spec, CheckStatus status) {
+        return spec.getChecksList().stream().anyMatch(check -> check.getStatusValue() == status.getNumber());
     }
 
     /** Maps a logged status to the public enum, whose constants are declared from best to worst. */
@@ -119,18 +107,16 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
 
     private static InstanceSpec spec(io.serviceregistry.proto.log.v1.InstanceSpec spec) {
         InstanceSpec.Builder builder = InstanceSpec.newBuilder()
-                .setKey(key(spec.getKey()))
+                .setKey(ModelInstanceKey.of(spec.getKey()).toKey())
                 .addAllTags(spec.getTagsList())
                 .setZone(spec.getZone())
                 .setWeight(spec.getWeight())
                 .setStatus(ReportedStatus.forNumber(spec.getStatusValue()))
                 .setLease(policy(spec));
-        for (MetadataEntry entry : spec.getMetadataList()) {
-            builder.putMetadata(entry.getKey(), entry.getValue());
+        spec.getMetadataList().forEach(entry -> builder.putMetadata(entry.getKey(), entry.getValue()));
+        for (var endpoint : spec.getEndpointsList()) {
+            builder.addEndpointsBuilder().setName(endpoint.getName()).setUri(endpoint.getUri());
         }
-        spec.getEndpointsList()
-                .forEach(endpoint -> builder.addEndpoints(
-                        Endpoint.newBuilder().setName(endpoint.getName()).setUri(endpoint.getUri())));
         spec.getChecksList().forEach(check -> builder.addChecks(check(check)));
         return builder.build();
     }
@@ -175,10 +161,6 @@ record ReadModel(ModelState state, SelfPreservationModel preservation) {
         return spec.hasRemoveAfterMillis()
                 ? policy.setRemoveAfterMillis(spec.getRemoveAfterMillis())
                 : policy.setNeverRemove(true);
-    }
-
-    private static InstanceKey key(io.serviceregistry.proto.log.v1.InstanceKey key) {
-        return ModelInstanceKey.of(key).toKey();
     }
 
     private static Override override(ModelStatusOverride candidate) {

@@ -67,30 +67,28 @@ record RegistrationModel(
     private static Optional<Outcome> checkReplace(InstanceRecord previous, RegisterInstance command) {
         long present = previous.getModifiedRevision();
         if (command.getExpectedRevision() != 0 && command.getExpectedRevision() != present) {
-            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_REVISION_MISMATCH, present));
+            return reject(ErrorReason.ERROR_REASON_REVISION_MISMATCH, present);
         }
         if (command.getIfAbsent()) {
-            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_INSTANCE_EXISTS, previous.getLeaseId()));
+            return reject(ErrorReason.ERROR_REASON_INSTANCE_EXISTS, previous.getLeaseId());
         }
         return command.hasPreviousLeaseId() && command.getPreviousLeaseId() < previous.getLeaseId()
-                ? Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LEASE_REPLACED, previous.getLeaseId()))
+                ? reject(ErrorReason.ERROR_REASON_LEASE_REPLACED, previous.getLeaseId())
                 : Optional.empty();
     }
 
     private Optional<Outcome> checkCreate(ModelServiceKey service, RegisterInstance command) {
         if (command.getExpectedRevision() != 0) {
-            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND));
+            return reject(ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND, 0);
         }
         if (command.hasPreviousLeaseId() && state.replaced.containsKey(command.getPreviousLeaseId())) {
-            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LEASE_REPLACED));
+            return reject(ErrorReason.ERROR_REASON_LEASE_REPLACED, 0);
         }
         if (state.sizeOf(service) >= state.settings.getMaxInstancesPerService()) {
-            return Optional.of(ModelOutcomes.rejected(
-                    ErrorReason.ERROR_REASON_TOO_MANY_INSTANCES, state.settings.getMaxInstancesPerService()));
+            return reject(ErrorReason.ERROR_REASON_TOO_MANY_INSTANCES, state.settings.getMaxInstancesPerService());
         }
         return state.instances() >= state.settings.getMaxInstances()
-                ? Optional.of(ModelOutcomes.rejected(
-                        ErrorReason.ERROR_REASON_REGISTRY_FULL, state.settings.getMaxInstances()))
+                ? reject(ErrorReason.ERROR_REASON_REGISTRY_FULL, state.settings.getMaxInstances())
                 : Optional.empty();
     }
 
@@ -132,13 +130,11 @@ record RegistrationModel(
 
     private Outcome setSpec(ModelInstanceKey name, InstanceSpec updated) {
         InstanceRecord instance = state.instance(name);
-        if (updated.equals(instance.getSpec())) {
-            return Outcome.newBuilder()
-                    .setUpdatedRevision(instance.getModifiedRevision())
-                    .build();
+        if (!updated.equals(instance.getSpec())) {
+            changes.modify(instance.toBuilder().setSpec(updated), ChangeReason.CHANGE_REASON_UPDATED);
         }
-        changes.modify(instance.toBuilder().setSpec(updated), ChangeReason.CHANGE_REASON_UPDATED);
-        return Outcome.newBuilder().setUpdatedRevision(changes.revisionAfter()).build();
+        long revision = state.instance(name).getModifiedRevision();
+        return Outcome.newBuilder().setUpdatedRevision(revision).build();
     }
 
     private static InstanceSpec updated(InstanceSpec spec, UpdateInstance command) {
@@ -183,16 +179,16 @@ record RegistrationModel(
     private Optional<Outcome> checkLease(Optional<InstanceRecord> instance, long leaseId) {
         long currentLease = instance.map(InstanceRecord::getLeaseId).orElse(0L);
         if (leaseId == 0 || (instance.isPresent() && currentLease == leaseId)) {
-            return instance.isPresent()
-                    ? Optional.empty()
-                    : Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND));
+            return instance.isPresent() ? Optional.empty() : reject(ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND, 0);
         }
         if (instance.isPresent() && leaseId < currentLease) {
-            return Optional.of(ModelOutcomes.rejected(ErrorReason.ERROR_REASON_LEASE_REPLACED, currentLease));
+            return reject(ErrorReason.ERROR_REASON_LEASE_REPLACED, currentLease);
         }
-        return Optional.of(ModelOutcomes.rejected(
-                state.replaced.containsKey(leaseId)
-                        ? ErrorReason.ERROR_REASON_LEASE_REPLACED
-                        : ErrorReason.ERROR_REASON_LEASE_UNKNOWN));
+        boolean replaced = state.replaced.containsKey(leaseId);
+        return reject(replaced ? ErrorReason.ERROR_REASON_LEASE_REPLACED : ErrorReason.ERROR_REASON_LEASE_UNKNOWN, 0);
+    }
+
+    private static Optional<Outcome> reject(ErrorReason reason, long detail) {
+        return Optional.of(ModelOutcomes.rejected(reason, detail));
     }
 }

@@ -16,11 +16,9 @@ import io.serviceregistry.proto.v1.ServiceSummary;
 import io.serviceregistry.proto.v1.StatusCount;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -35,7 +33,7 @@ public final class RegistryModel {
     private static final int CONDITIONAL_REGISTRATION_LEVEL = 6;
     private static final int BOOTSTRAP_ID_LEVEL = 6;
 
-    private final ModelState state = new ModelState();
+    final ModelState state = new ModelState();
     private final SelfPreservationModel preservation = new SelfPreservationModel(state);
     private final DeduplicationModel requests = new DeduplicationModel(state);
     private final AccessControlModel grants = new AccessControlModel(state);
@@ -45,7 +43,7 @@ public final class RegistryModel {
     public RegistryModel() {}
 
     public RegistryModel(List<SnapshotRecord> snapshot) {
-        state.load(snapshot);
+        snapshot.forEach(state::load);
     }
 
     /** Advances the log index and term past a Raft-internal entry, which has no commands. */
@@ -94,19 +92,15 @@ public final class RegistryModel {
     }
 
     private Optional<ModelCommandResult> precheck(LoggedCommand command, ModelLogPosition position) {
+        var spec = command.getRegister().getSpec();
+        var update = command.getUpdate();
         int required = switch (command.getCommandCase()) {
             case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
             case SET_GRANT, REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;
             case RENEW -> command.getRenew().getRightsBefore() == 0 ? ModelState.FIRST_LEVEL : ACCESS_CONTROL_LEVEL;
             case REPORT_CHECK, REMOVE_CRITICAL -> HealthCheckModel.LEVEL;
-            case REGISTER ->
-                HealthCheckModel.levelOf(
-                        command.getRegister().getSpec().getChecksList(),
-                        command.getRegister().getSpec().hasOrigin());
-            case UPDATE ->
-                HealthCheckModel.levelOf(
-                        command.getUpdate().getChecks().getChecksList(),
-                        command.getUpdate().hasOrigin());
+            case REGISTER -> HealthCheckModel.levelOf(spec.getChecksList(), spec.hasOrigin());
+            case UPDATE -> HealthCheckModel.levelOf(update.getChecks().getChecksList(), update.hasOrigin());
             case FOUND_CLUSTER -> BOOTSTRAP_ID_LEVEL;
             default -> ModelState.FIRST_LEVEL;
         };
@@ -115,11 +109,8 @@ public final class RegistryModel {
         }
         Optional<ErrorReason> denied = grants.authorize(command);
         if (denied.isPresent()) {
-            return rejected(
-                    command,
-                    position,
-                    denied.get(),
-                    requests.find(command.getRequest()).isPresent() ? 1 : 0);
+            int isRetry = requests.find(command.getRequest()).isPresent() ? 1 : 0;
+            return rejected(command, position, denied.get(), isRetry);
         }
         if (command.hasRequest()) {
             Optional<RequestRecord> remembered = requests.find(command.getRequest());
@@ -133,11 +124,8 @@ public final class RegistryModel {
                 return rejected(command, position, ErrorReason.ERROR_REASON_REQUEST_TOO_OLD, 0);
             }
             if (requests.isFullFor(command.getRequest())) {
-                return rejected(
-                        command,
-                        position,
-                        ErrorReason.ERROR_REASON_TOO_MANY_REQUESTS_REMEMBERED,
-                        state.settings.getMaxRememberedRequests());
+                long limit = state.settings.getMaxRememberedRequests();
+                return rejected(command, position, ErrorReason.ERROR_REASON_TOO_MANY_REQUESTS_REMEMBERED, limit);
             }
         }
         return command.getNotAfterMillis() != 0 && state.nowMillis > command.getNotAfterMillis()
@@ -154,10 +142,8 @@ public final class RegistryModel {
 
     private static ModelCommandResult deduplicated(
             LoggedCommand command, ModelLogPosition position, RequestRecord first) {
-        ResponseInfo reported = new ResponseInfo(
-                new ModelLogPosition(first.getLogIndex(), first.getCommandIndex()),
-                first.getRevision(),
-                first.getAppliedAtMillis());
+        var firstPosition = new ModelLogPosition(first.getLogIndex(), first.getCommandIndex());
+        ResponseInfo reported = new ResponseInfo(firstPosition, first.getRevision(), first.getAppliedAtMillis());
         return new ModelCommandResult(command, position, reported, first.getOutcome(), false, List.of());
     }
 
@@ -195,7 +181,7 @@ public final class RegistryModel {
 
     /** Returns the instances of a service that match a filter, as a read would return them, ordered by id. */
     public List<Instance> discover(ModelServiceKey service, InstanceFilter filter) {
-        return members(service).stream()
+        return state.members(service).values().stream()
                 .map(reads::withLease)
                 .filter(instance -> matches(filter, instance))
                 .toList();
@@ -203,10 +189,7 @@ public final class RegistryModel {
 
     /** Returns all instances, without the lease fields that every renewal changes. */
     public List<Instance> all() {
-        return state.services.values().stream()
-                .flatMap(service -> service.values().stream())
-                .map(reads::withoutLease)
-                .toList();
+        return state.allInstances().map(reads::withoutLease).toList();
     }
 
     public int sizeOf(ModelServiceKey service) {
@@ -223,7 +206,7 @@ public final class RegistryModel {
 
     private ServiceSummary summary(ModelServiceKey service) {
         SortedMap<EffectiveStatus, Integer> counts = new TreeMap<>();
-        for (InstanceRecord instance : members(service)) {
+        for (InstanceRecord instance : state.members(service).values()) {
             counts.merge(reads.withoutLease(instance).getStatus(), 1, Integer::sum);
         }
         ServiceSummary.Builder summary = ServiceSummary.newBuilder()
@@ -238,10 +221,6 @@ public final class RegistryModel {
         counts.forEach((status, count) ->
                 summary.addCounts(StatusCount.newBuilder().setStatus(status).setCount(count)));
         return summary.build();
-    }
-
-    private Collection<InstanceRecord> members(ModelServiceKey service) {
-        return state.services.getOrDefault(service, new TreeMap<>()).values();
     }
 
     public static boolean matches(InstanceFilter filter, Instance instance) {
@@ -262,37 +241,5 @@ public final class RegistryModel {
     /** Returns the earliest registry time at which a lease may expire, given the current grace period. */
     public long expiresAtMillis(LeaseRecord lease) {
         return state.expiresAt(lease);
-    }
-
-    /** Returns all rows of the state, for comparing two models. Request fingerprints are omitted, because only the node computes them. */
-    Set<Object> rows() {
-        Set<Object> rows = new HashSet<>();
-        state.services.values().forEach(members -> rows.addAll(members.values()));
-        rows.addAll(state.modified.entrySet());
-        rows.addAll(state.leases.values());
-        rows.addAll(state.lapses.values());
-        rows.addAll(state.holds.values());
-        rows.addAll(state.clients.values());
-        state.requests
-                .values()
-                .forEach(
-                        record -> rows.add(record.toBuilder().clearFingerprint().build()));
-        rows.addAll(state.replaced.entrySet());
-        rows.addAll(state.overrides.values());
-        rows.addAll(state.grants.values());
-        rows.add(state.access);
-        rows.add(List.of(
-                state.logIndex,
-                state.term,
-                state.revision,
-                state.nowMillis,
-                state.nextLeaseId,
-                state.bootstrapId,
-                state.graceUntilMillis,
-                state.startedTerm,
-                state.evictedUntilMillis,
-                state.level,
-                state.settings));
-        return rows;
     }
 }

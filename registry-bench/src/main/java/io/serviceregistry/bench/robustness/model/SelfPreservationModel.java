@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,8 +24,9 @@ record SelfPreservationModel(ModelState state) {
     }
 
     /** Returns true if self-preservation retains the instance of an expired lease. */
-    boolean preserves(long leaseId, ModelServiceKey service) {
-        return state.lapses.containsKey(leaseId) && isActive(service);
+    boolean preserves(InstanceRecord instance) {
+        return state.lapses.containsKey(instance.getLeaseId())
+                && isActive(ModelInstanceKey.of(instance).service());
     }
 
     boolean usesZoneRule() {
@@ -42,15 +42,13 @@ record SelfPreservationModel(ModelState state) {
     }
 
     void onExpired(LeaseRecord lease, String zone) {
-        state.lapses.put(
-                lease.getLeaseId(),
-                LapseRecord.newBuilder()
-                        .setZone(usesZoneRule() ? zone : "")
-                        .setLeaseId(lease.getLeaseId())
-                        .setNamespace(lease.getKey().getNamespace())
-                        .setService(lease.getKey().getService())
-                        .setCountsUntilMillis(state.nowMillis + lease.getTtlMillis())
-                        .build());
+        LapseRecord.Builder expiry = LapseRecord.newBuilder()
+                .setZone(usesZoneRule() ? zone : "")
+                .setLeaseId(lease.getLeaseId())
+                .setNamespace(lease.getKey().getNamespace())
+                .setService(lease.getKey().getService())
+                .setCountsUntilMillis(state.nowMillis + lease.getTtlMillis());
+        state.lapses.put(lease.getLeaseId(), expiry.build());
     }
 
     void removed(long leaseId) {
@@ -76,14 +74,12 @@ record SelfPreservationModel(ModelState state) {
     }
 
     void activate(ModelServiceKey service, long requiredAlive) {
-        state.holds.put(
-                service,
-                HoldRecord.newBuilder()
-                        .setEnough(requiredAlive)
-                        .setNamespace(service.namespace())
-                        .setService(service.service())
-                        .setUntilMillis(state.nowMillis + state.settings.getMaxHoldMillis())
-                        .build());
+        HoldRecord.Builder hold = HoldRecord.newBuilder()
+                .setEnough(requiredAlive)
+                .setNamespace(service.namespace())
+                .setService(service.service())
+                .setUntilMillis(state.nowMillis + state.settings.getMaxHoldMillis());
+        state.holds.put(service, hold.build());
     }
 
     /** Returns true if a service in self-preservation has reached the number of live instances that ends it. */
@@ -152,15 +148,12 @@ record SelfPreservationModel(ModelState state) {
                         lapse.getCountsUntilMillis() > state.nowMillis || isActive(ModelState.serviceOf(lapse)))
                 .filter(lapse -> zone.isEmpty() || lapse.getZone().equals(zone))
                 .collect(Collectors.groupingBy(ModelState::serviceOf, Collectors.counting()));
-        Map<ModelServiceKey, Long> alive = state.services.keySet().stream()
-                .flatMap(this::alive)
-                .filter(instance -> instance.getSpec().getTtlMillis() != 0)
+        Map<ModelServiceKey, Long> alive = state.allInstances()
+                .filter(instance ->
+                        !instance.hasLapsedAtMillis() && instance.getSpec().getTtlMillis() != 0)
                 .filter(instance ->
                         zone.isEmpty() || instance.getSpec().getZone().equals(zone))
-                .collect(Collectors.groupingBy(
-                        instance ->
-                                ModelInstanceKey.of(instance.getSpec().getKey()).service(),
-                        Collectors.counting()));
+                .collect(Collectors.groupingBy(each -> ModelInstanceKey.of(each).service(), Collectors.counting()));
         Set<ModelServiceKey> services = new TreeSet<>(lapses.keySet());
         services.addAll(alive.keySet());
         long unresponsive = lapses.entrySet().stream()
@@ -175,8 +168,7 @@ record SelfPreservationModel(ModelState state) {
     }
 
     private Stream<InstanceRecord> alive(ModelServiceKey service) {
-        return state.services.getOrDefault(service, new TreeMap<>()).values().stream()
-                .filter(instance -> !instance.hasLapsedAtMillis());
+        return state.members(service).values().stream().filter(instance -> !instance.hasLapsedAtMillis());
     }
 
     private static long sum(Map<ModelServiceKey, Long> counts) {

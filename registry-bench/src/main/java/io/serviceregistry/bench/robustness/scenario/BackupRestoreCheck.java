@@ -21,7 +21,6 @@ final class BackupRestoreCheck implements AutoCloseable {
     private static final String CLUSTER_ID = "restored";
 
     private final BackupWithExpectedState backup;
-    private final RegistryCluster planned;
     private final ReconfigurableCluster cluster;
     private final RobustnessReport report;
 
@@ -30,13 +29,14 @@ final class BackupRestoreCheck implements AutoCloseable {
         this.report = report;
         this.backup = backup;
         Path directory = plan.directory().resolve("restored-" + nodes);
-        this.planned = new RegistryCluster(
+        RegistryCluster planned = new RegistryCluster(
                 CLUSTER_ID, nodes, directory, plan.java(), plan.settings(), NodeEnvironment.LOOPBACK);
         this.cluster = new ReconfigurableCluster(planned);
     }
 
     /** Restores and starts the nodes, compares them with the source cluster, and reports the violations. */
     void run() {
+        RegistryCluster planned = cluster.cluster();
         for (String node : planned.ids()) {
             int exitCode = planned.restore(node, backup.file());
             if (exitCode != 0) {
@@ -56,9 +56,6 @@ final class BackupRestoreCheck implements AutoCloseable {
                 backup.content().keySet().stream().map(InstanceKey::getService).collect(Collectors.toSet());
         Map<InstanceKey, Instance> found =
                 durableFields(cluster.calls(node).localInstances(services).values());
-        if (expected.equals(found)) {
-            return;
-        }
         expected.forEach((key, instance) -> {
             if (!instance.equals(found.get(key))) {
                 addViolation(node + " was restored and has, for " + key.getInstanceId() + " of " + key.getService()
@@ -81,13 +78,9 @@ final class BackupRestoreCheck implements AutoCloseable {
     private static Map<InstanceKey, Instance> durableFields(Iterable<Instance> instances) {
         Map<InstanceKey, Instance> durableFields = new HashMap<>();
         for (Instance instance : instances) {
-            durableFields.put(
-                    instance.getSpec().getKey(),
-                    Instance.newBuilder()
-                            .setSpec(instance.getSpec())
-                            .setLeaseId(instance.getLeaseId())
-                            .setRegisteredRevision(instance.getRegisteredRevision())
-                            .build());
+            var durable = Instance.newBuilder().setSpec(instance.getSpec()).setLeaseId(instance.getLeaseId());
+            durable.setRegisteredRevision(instance.getRegisteredRevision());
+            durableFields.put(instance.getSpec().getKey(), durable.build());
         }
         return durableFields;
     }

@@ -3,8 +3,8 @@ package io.serviceregistry.bench.robustness.scenario;
 import io.serviceregistry.bench.robustness.harness.FaultScenario;
 import io.serviceregistry.bench.robustness.harness.FaultSchedule;
 import io.serviceregistry.bench.robustness.harness.FaultTestSettings;
-import io.serviceregistry.bench.robustness.harness.ThroughputBaseline;
 import io.serviceregistry.bench.robustness.inject.FaultType;
+import io.serviceregistry.bench.robustness.inject.FaultType.VictimScope;
 import io.serviceregistry.bench.robustness.inject.InjectedFault;
 import io.serviceregistry.bench.robustness.inject.ProcessFaults;
 import io.serviceregistry.bench.robustness.inject.SeededShuffle;
@@ -17,7 +17,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -34,6 +33,9 @@ public final class FaultScheduleRunner extends FaultScenario {
     private static final Duration MIN_FAULT_DURATION = Duration.ofMillis(500);
     private static final Duration BETWEEN_BURSTS = Duration.ofMillis(100);
     private static final int BURST = 50;
+
+    /** The fraction of the initial write throughput to regain before the next fault. It is low because other programs share the CPU. */
+    private static final double MIN_THROUGHPUT = 0.25;
 
     private record Fault(FaultType kind, List<String> victims) {
         @Override
@@ -52,10 +54,11 @@ public final class FaultScheduleRunner extends FaultScenario {
 
     @Override
     protected void injectFaults(FaultSchedule schedule) {
-        ThroughputBaseline baseline = ThroughputBaseline.measure(cluster);
-        progress("baseline: %.0f writes per second".formatted(baseline.writesPerSecond()));
+        double baseline = writesPerSecond(Duration.ofSeconds(5));
+        progress("baseline: %.0f writes per second".formatted(baseline));
         while (done < schedule.faults() && report.isClean()) {
-            if (baseline.await()) {
+            if (load().awaitProgress()
+                    && Polling.until(() -> writesPerSecond(Duration.ofSeconds(1)) >= MIN_THROUGHPUT * baseline)) {
                 Polling.sleep(Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS)));
                 round(schedule);
             } else {
@@ -65,6 +68,13 @@ public final class FaultScheduleRunner extends FaultScenario {
         checkFinalState();
         report.count("faults", done);
         report.countEach("  ", counts);
+    }
+
+    private double writesPerSecond(Duration sample) {
+        long before = load().writes();
+        long startNanos = System.nanoTime();
+        Polling.sleep(sample);
+        return (load().writes() - before) / secondsSince(startNanos);
     }
 
     /** Injects one fault, or two concurrent ones, heals them, and waits until the cluster is healthy again. */
@@ -134,13 +144,13 @@ public final class FaultScheduleRunner extends FaultScenario {
         List<String> victims = victims(first, schedule.targetsLeader());
         List<Fault> chosen = new ArrayList<>(List.of(new Fault(first, victims)));
         if (schedule.allowsOverlap() && done + 1 < schedule.faults() && random.nextInt(COMBINE_ONE_IN) == 0) {
-            Optional<FaultType> second = remaining.stream()
-                    .filter(kind -> first.canCombineWith(kind) && kind.scope() == FaultType.VictimScope.ONE)
-                    .findFirst();
-            second.ifPresent(kind -> {
-                remaining.remove(kind);
-                chosen.add(new Fault(kind, List.of(secondVictim(victims))));
-            });
+            remaining.stream()
+                    .filter(kind -> first.canCombineWith(kind) && kind.scope() == VictimScope.ONE)
+                    .findFirst()
+                    .ifPresent(kind -> {
+                        remaining.remove(kind);
+                        chosen.add(new Fault(kind, List.of(secondVictim(victims))));
+                    });
         }
         return chosen;
     }
@@ -164,10 +174,9 @@ public final class FaultScheduleRunner extends FaultScenario {
         if (targetsLeader) {
             return List.of(leader);
         }
-        if (kind.scope() == FaultType.VictimScope.FOLLOWER) {
+        if (kind.scope() == VictimScope.FOLLOWER) {
             shuffled.remove(leader);
-        } else if (kind.scope() == FaultType.VictimScope.LEADER
-                || random.nextBoolean()) { // half of the faults hit the leader
+        } else if (kind.scope() == VictimScope.LEADER || random.nextBoolean()) { // half of the faults hit the leader
             shuffled.remove(leader);
             shuffled.add(0, leader);
         }

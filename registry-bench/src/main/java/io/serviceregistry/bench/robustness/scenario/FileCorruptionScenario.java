@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The {@code damage} scenario: corrupts one file of one node at a time, while other nodes are down or partitioned. The corrupted node is
@@ -118,11 +120,12 @@ final class FileCorruptionScenario extends StorageFaultScenario {
         String victim = followers().get(0);
         cluster.kill(List.of(victim));
         load().awaitWrites(WRITES); // proves that the others have all that the victim acknowledged
+        var data = cluster.dataDirectory(victim);
         log(
                 victim,
                 random.nextBoolean()
-                        ? damage.corruptLogBefore(cluster.dataDirectory(victim), Long.MAX_VALUE)
-                        : damage.corruptAnyFile(cluster.dataDirectory(victim), true));
+                        ? damage.corruptLogBefore(data, Long.MAX_VALUE)
+                        : damage.corruptAnyFile(data, true));
         cluster.restart(victim);
     }
 
@@ -146,21 +149,16 @@ final class FileCorruptionScenario extends StorageFaultScenario {
 
     private void awaitSnapshots() {
         for (String node : cluster.nodes()) {
+            Supplier<Optional<StatusResponse>> status = () -> cluster.poller().status(node);
             Polling.await(
                     "a snapshot of " + node,
-                    () -> cluster.poller()
-                                    .status(node)
-                                    .map(StatusResponse::getSnapshotIndex)
-                                    .orElse(0L)
-                            > 0);
+                    () -> status.get().map(StatusResponse::getSnapshotIndex).orElse(0L) > 0);
         }
     }
 
     private void awaitStart(String node) {
-        Polling.until(
-                START_TIMEOUT,
-                () -> cluster.poller().status(node).isPresent()
-                        || !cluster.process(node).isAlive());
+        var process = cluster.process(node);
+        Polling.until(START_TIMEOUT, () -> cluster.poller().status(node).isPresent() || !process.isAlive());
     }
 
     /** Gives the reachable nodes time to elect a leader and, if they do, to acknowledge writes. */

@@ -39,8 +39,7 @@ public final class LeaderChurnScenario extends FaultScenario {
     protected void injectFaults(FaultSchedule none) {
         ScheduledExecutorService timer = DaemonThreadFactories.timer("abandoned");
         onClose(timer::shutdownNow);
-        try (UnrenewedInstanceWorkload abandoned =
-                new UnrenewedInstanceWorkload(cluster.cluster(), timer, random.split())) {
+        try (var abandoned = new UnrenewedInstanceWorkload(cluster.cluster(), timer, random.split())) {
             boolean serves = load().awaitProgress();
             var adding = timer.scheduleAtFixedRate(abandoned::add, 0, ABANDON_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
             if (serves) {
@@ -91,11 +90,8 @@ public final class LeaderChurnScenario extends FaultScenario {
             cluster.process(leader).resume();
             return "pause";
         }
-        var unused = cluster.calls(leader)
-                .call(
-                        AdminServiceGrpc.getTransferLeadershipMethod(),
-                        TransferLeadershipRequest.getDefaultInstance(),
-                        CALL_TIMEOUT);
+        var request = TransferLeadershipRequest.getDefaultInstance();
+        var unused = cluster.calls(leader).call(AdminServiceGrpc.getTransferLeadershipMethod(), request, CALL_TIMEOUT);
         return "transfer";
     }
 }

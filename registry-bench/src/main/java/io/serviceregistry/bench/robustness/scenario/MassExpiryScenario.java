@@ -86,8 +86,7 @@ public final class MassExpiryScenario extends RobustnessScenario {
         start(cluster);
         List<String> addresses = cluster.addresses();
         try (AutoRenewedInstances live = new AutoRenewedInstances("living", 10, cluster.cluster());
-                RegistryClient client =
-                        RegistryClient.builder().addresses(addresses).build();
+                var client = RegistryClient.builder().addresses(addresses).build();
                 RenewalLatencyProbe probe = new RenewalLatencyProbe(cluster.calls(), client)) {
             live.register(LIVE_LEASES, List.of(Duration.ofSeconds(15)));
             live.watch();
@@ -105,27 +104,23 @@ public final class MassExpiryScenario extends RobustnessScenario {
             probe.resetStatistics();
             awaitRemoval(expiring);
             probe.close();
-            report.addAll(live.violations());
+            var violations = live.violations();
+            report.addAll(violations);
             report.count("renewals of live leases meanwhile", probe.summary());
-            report.count(
-                    "expiries of " + LIVE_LEASES + " live leases",
-                    live.violations().size());
+            report.count("expiries of " + LIVE_LEASES + " live leases", violations.size());
         }
         report.addAll(cluster.digests().violations());
     }
 
     private void warmUp(List<String> addresses) {
-        MassExpiryWorkload unused =
-                new MassExpiryWorkload(Math.min(leases, MAX_WARM_UP_LEASES), WARM_UP_TTL, addresses, plan.seed());
+        var unused = new MassExpiryWorkload(Math.min(leases, MAX_WARM_UP_LEASES), WARM_UP_TTL, addresses, plan.seed());
         Polling.await("the removal of the expired warm-up instances", this::onlyLiveRemain);
     }
 
     /** Returns true if every node has removed all instances except for those that are still renewed. */
     private boolean onlyLiveRemain() {
-        return statusValues(StatusResponse::getInstances)
-                        .filter(count -> count <= LIVE_INSTANCES)
-                        .count()
-                == plan.nodes();
+        LongStream instances = statusValues(StatusResponse::getInstances);
+        return instances.filter(count -> count <= LIVE_INSTANCES).count() == plan.nodes();
     }
 
     private void awaitRemoval(MassExpiryWorkload expiring) {
@@ -136,10 +131,9 @@ public final class MassExpiryScenario extends RobustnessScenario {
             long timeMillis = registryTimeMillis();
             if (!firstGone[0] && least < expiring.count() + LIVE_INSTANCES) {
                 firstGone[0] = true;
-                report.count(
-                        "first removed after TTL and " + retentionName(),
-                        (timeMillis - expiring.firstExpiryMillis() - retentionMillis) + " ms");
-                if (timeMillis < expiring.firstExpiryMillis() + retentionMillis) {
+                long afterMillis = timeMillis - expiring.firstExpiryMillis() - retentionMillis;
+                report.count("first removed after TTL and " + retentionName(), afterMillis + " ms");
+                if (afterMillis < 0) {
                     report.violated("NoEarlyExpiry", "instances were removed before they were due");
                 }
             }

@@ -146,10 +146,10 @@ public final class MembershipScenario extends RobustnessScenario {
                 cluster.nodes().stream().filter(node -> !node.equals(leader)).toList());
         Path file = plan.directory().resolve("backup");
         BackupWithExpectedState[] taken = new BackupWithExpectedState[1];
+        String address = cluster.cluster().address(follower);
         during(
                 "a backup is taken from follower " + follower,
-                () -> taken[0] = BackupWithExpectedState.take(
-                        cluster.cluster().address(follower), file, cluster.digests(), random));
+                () -> taken[0] = BackupWithExpectedState.take(address, file, cluster.digests(), random));
         BackupWithExpectedState backup = taken[0];
         report.count("backups of a follower under load", backup.attempts());
         BackupSummary summary = backup.summary();
@@ -178,9 +178,8 @@ public final class MembershipScenario extends RobustnessScenario {
     private void restartAll() {
         for (int round = 1; round <= size.rollingRestarts(); round++) {
             for (String node : cluster.nodes()) {
-                during(
-                        "rolling restart " + round + " of " + size.rollingRestarts() + ": " + node,
-                        () -> cluster.stopAndStart(node));
+                String what = "rolling restart " + round + " of " + size.rollingRestarts() + ": " + node;
+                during(what, () -> cluster.stopAndStart(node));
             }
         }
         report.count("rolling restarts of all nodes", size.rollingRestarts());

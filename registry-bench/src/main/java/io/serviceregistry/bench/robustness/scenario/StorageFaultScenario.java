@@ -45,8 +45,7 @@ abstract class StorageFaultScenario extends FaultScenario {
     @Override
     protected final void injectFaults(FaultSchedule schedule) {
         ScheduledExecutorService timer = DaemonThreadFactories.timer("archive");
-        try (CommittedLogArchive archive =
-                new CommittedLogArchive(load().directory().resolve(CheckHistoryCommand.ARCHIVE_FILE))) {
+        try (var archive = new CommittedLogArchive(load().directory().resolve(CheckHistoryCommand.ARCHIVE_FILE))) {
             // If a copy fails, the archive ends there, and the checkers report the gap.
             var unused = timer.scheduleWithFixedDelay(
                     () -> copyLogs(archive), 0, ARCHIVE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);

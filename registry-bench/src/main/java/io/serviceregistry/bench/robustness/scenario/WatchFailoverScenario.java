@@ -155,30 +155,26 @@ public final class WatchFailoverScenario extends RobustnessScenario {
                         && library.current().revision() >= last);
         for (TrackedWatch tracked : watches) {
             tracked.watcher().stop();
-            if (tracked.watcher().position() < last) {
-                report.violated(
-                        "Converges",
-                        tracked.name() + " is at " + tracked.watcher().position() + " of " + last);
+            long position = tracked.watcher().position();
+            if (position < last) {
+                report.violated("Converges", tracked.name() + " is at " + position + " of " + last);
             }
         }
         WatchedInstances cached = library.current();
         ExpectedWatchEvents expectedEvents = expectedEvents();
+        long steps = 0;
+        Map<String, Integer> events = new TreeMap<>();
         for (TrackedWatch tracked : watches) {
+            var delivered = tracked.steps().steps();
             report.addAll(WatchChecker.of(tracked.name(), tracked.watcher().query(), expectedEvents)
-                    .check(tracked.steps().steps()));
+                    .check(delivered));
+            steps += delivered.size();
+            tracked.steps().events().forEach((what, times) -> events.merge(what, times, Integer::sum));
         }
         compareLibrary(cached, expectedEvents, last);
         report.count("changes", expectedEvents.size());
         report.count("watches", watches.size());
-        report.count(
-                "  steps delivered",
-                watches.stream()
-                        .mapToLong(tracked -> tracked.steps().steps().size())
-                        .sum());
-        Map<String, Integer> events = new TreeMap<>();
-        for (TrackedWatch tracked : watches) {
-            tracked.steps().events().forEach((what, times) -> events.merge(what, times, Integer::sum));
-        }
+        report.count("  steps delivered", steps);
         report.countEach("  ", events);
     }
 

@@ -27,8 +27,7 @@ public final class CommittedLogArchive implements AutoCloseable {
 
     public CommittedLogArchive(Path file) {
         out = new BufferedOutputStream(Unchecked.get(() -> Files.newOutputStream(file)));
-        ExportHeader header =
-                ExportHeader.newBuilder().setFormat(1).setNodeId("archive").build();
+        var header = ExportHeader.newBuilder().setFormat(1).setNodeId("archive").build();
         Unchecked.run(() -> header.writeDelimitedTo(out));
     }
 

@@ -15,36 +15,31 @@ import java.util.random.RandomGenerator;
 
 /** The kinds of file corruption that can be injected. Files are changed in place, so a running node sees the corruption too. */
 enum FileCorruption {
-    BIT_FLIP((file, offset, random) ->
-            change(file, offset, 1, bytes -> bytes[0] = (byte) (bytes[0] ^ (1 << random.nextInt(Byte.SIZE))))),
-    ZEROED_SECTOR((file, offset, random) ->
-            change(file, offset - offset % SECTOR_BYTES, SECTOR_BYTES, bytes -> Arrays.fill(bytes, (byte) 0))),
-    GARBAGE((file, offset, random) -> change(file, offset, random.nextInt(2, 4 * SECTOR_BYTES), bytes -> {
-        for (int i = 0; i < bytes.length; i++) {
-            bytes[i] = (byte) (bytes[i] ^ random.nextInt(1, 256));
-        }
-    })),
-    TRUNCATION((file, offset, random) -> {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(offset);
-        }
-    }),
-    DELETION((file, offset, random) -> Files.delete(file));
-
-    private interface Action {
-        void apply(Path file, long offset, RandomGenerator random) throws IOException;
-    }
-
-    @SuppressWarnings("ImmutableEnumChecker") // the actions are stateless lambdas
-    private final Action action;
-
-    FileCorruption(Action action) {
-        this.action = action;
-    }
+    BIT_FLIP,
+    ZEROED_SECTOR,
+    GARBAGE,
+    TRUNCATION,
+    DELETION;
 
     /** Corrupts a file. The first changed byte is at or before {@code offset}. */
     void apply(Path file, long offset, RandomGenerator random) throws IOException {
-        action.apply(file, offset, random);
+        switch (this) {
+            case BIT_FLIP -> change(file, offset, 1, bytes -> bytes[0] ^= (byte) (1 << random.nextInt(Byte.SIZE)));
+            case ZEROED_SECTOR ->
+                change(file, offset - offset % SECTOR_BYTES, SECTOR_BYTES, bytes -> Arrays.fill(bytes, (byte) 0));
+            case GARBAGE ->
+                change(file, offset, random.nextInt(2, 4 * SECTOR_BYTES), bytes -> {
+                    for (int i = 0; i < bytes.length; i++) {
+                        bytes[i] ^= (byte) random.nextInt(1, 256);
+                    }
+                });
+            case TRUNCATION -> {
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                    channel.truncate(offset);
+                }
+            }
+            case DELETION -> Files.delete(file);
+        }
     }
 
     /** Replaces up to {@code length} bytes without extending the file. */

@@ -1,6 +1,7 @@
 package io.serviceregistry.bench.robustness.storage;
 
 import io.serviceregistry.bench.robustness.storage.RatisSegmentFile.LogRecord;
+import io.serviceregistry.testkit.Unchecked;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -59,15 +60,11 @@ public final class FileCorruptor {
     /** Corrupts the Raft log of a stopped node at or before an entry, or at its start if the entry is purged. Returns a description. */
     public String corruptLogBefore(Path directory, long index) {
         NodeDataFiles files = new NodeDataFiles(directory);
-        try {
-            long limit = Math.min(index, files.lowWaterMark());
-            RatisSegmentFile segment = files.segments().stream()
-                    .reduce((older, newer) -> newer.first() <= limit ? newer : older)
-                    .orElseThrow(() -> new IllegalStateException(directory + " has no log segment"));
-            return corrupt(segment, limit);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        long limit = Math.min(index, Unchecked.get(files::lowWaterMark));
+        RatisSegmentFile segment = Unchecked.get(files::segments).stream()
+                .reduce((older, newer) -> newer.first() <= limit ? newer : older)
+                .orElseThrow(() -> new IllegalStateException(directory + " has no log segment"));
+        return Unchecked.get(() -> corrupt(segment, limit));
     }
 
     /** Returns the number of corruptions per file type. */
@@ -101,12 +98,9 @@ public final class FileCorruptor {
             return corrupt(segment.path(), FileCorruption.BIT_FLIP, used);
         }
         FileCorruption corruption = any(List.of(FileCorruption.values()));
+        LogRecord entry = last.get();
         return corrupt(
-                segment.path(),
-                corruption,
-                corruption == FileCorruption.BIT_FLIP
-                        ? last.get().end()
-                        : last.get().offset() + 1);
+                segment.path(), corruption, corruption == FileCorruption.BIT_FLIP ? entry.end() : entry.offset() + 1);
     }
 
     private String corrupt(Path file, FileCorruption corruption, long bound) throws IOException {

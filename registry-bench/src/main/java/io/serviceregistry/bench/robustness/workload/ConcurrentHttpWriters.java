@@ -73,9 +73,8 @@ public final class ConcurrentHttpWriters implements Runnable {
     public void run() {
         while (!stopping
                 && read("/v1/status")
-                                .map(status -> status.path("feature_level").asInt())
-                                .orElse(0)
-                        < REQUIRED_LEVEL) {
+                        .filter(status -> status.path("feature_level").asInt() >= REQUIRED_LEVEL)
+                        .isEmpty()) {
             Polling.sleep(PAUSE);
         }
         for (int round = 0; !stopping; round++) {

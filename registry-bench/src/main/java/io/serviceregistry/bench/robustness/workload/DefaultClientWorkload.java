@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * and deregisters most of them a few seconds later. Any failed request is a violation.
  */
 public final class DefaultClientWorkload implements AutoCloseable {
-    private static final int SERVICES = 100;
     private static final int CLIENTS = 4;
     private static final int MAX_IN_FLIGHT = 10_000; // twice the backlog of a 10 s stall
     private static final int MAX_VIOLATIONS = 20;
@@ -42,6 +41,9 @@ public final class DefaultClientWorkload implements AutoCloseable {
     private static final int READ_ONE_IN = 10;
     private static final int MIN_LIFETIME_MILLIS = 2_000;
     private static final int MAX_LIFETIME_MILLIS = 8_000;
+
+    private static final List<String> SERVICES =
+            IntStream.range(0, 100).mapToObj("load-%02d"::formatted).toList();
 
     private final List<RegistryClient> clients = new ArrayList<>();
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2);
@@ -51,7 +53,7 @@ public final class DefaultClientWorkload implements AutoCloseable {
     private final Set<InstanceKey> deregistered = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> succeeded = new ConcurrentHashMap<>();
     private final Map<String, Long> failed = new ConcurrentHashMap<>();
-    private final List<GuaranteeViolation> violations = new ArrayList<>(); // guarded by itself
+    private final List<GuaranteeViolation> violations = new ArrayList<>(); // guarded by this
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong longestNanos = new AtomicLong();
     private volatile @Nullable LoadDriver driver; // null unless the workload is running
@@ -60,10 +62,8 @@ public final class DefaultClientWorkload implements AutoCloseable {
         this.rate = rate;
         this.seed = seed;
         for (int i = 0; i < CLIENTS; i++) {
-            clients.add(RegistryClient.builder()
-                    .name("load-" + i)
-                    .addresses(addresses)
-                    .build());
+            var builder = RegistryClient.builder().name("load-" + i);
+            clients.add(builder.addresses(addresses).build());
         }
     }
 
@@ -75,7 +75,7 @@ public final class DefaultClientWorkload implements AutoCloseable {
     private CompletableFuture<?> register(long number) {
         int lifetimeMillis = new SplittableRandom(seed + number).nextInt(MIN_LIFETIME_MILLIS, MAX_LIFETIME_MILLIS);
         RegistryClient client = clients.get((int) (number % CLIENTS));
-        InstanceKey key = InstanceKey.of(service((int) (number % SERVICES)), "i-" + number);
+        InstanceKey key = InstanceKey.of(SERVICES.get((int) (number % SERVICES.size())), "i-" + number);
         InstanceSpec spec = InstanceSpec.of(key).withLease(LeasePolicy.ofTtl(Duration.ofHours(1)));
         return counted("register", client.async().register(spec)).thenAccept(granted -> {
             present.put(key, granted.leaseId());
@@ -94,11 +94,11 @@ public final class DefaultClientWorkload implements AutoCloseable {
         var found = counted("discover", client.async().discover(ServiceQuery.of(key.service())))
                 .thenAccept(response -> {
                     if (response.header().revision() < granted.revision()) {
-                        addViolation(new GuaranteeViolation(
+                        addViolation(
                                 "Linearizable",
                                 "a read started after revision " + granted.revision()
                                         + " was acknowledged returned revision "
-                                        + response.header().revision()));
+                                        + response.header().revision());
                     }
                 });
     }
@@ -120,7 +120,7 @@ public final class DefaultClientWorkload implements AutoCloseable {
                 succeeded.merge(method, 1L, Long::sum);
             } else {
                 failed.merge(method, 1L, Long::sum);
-                addViolation(new GuaranteeViolation("Availability", method + " failed: " + reason(failure)));
+                addViolation("Availability", method + " failed: " + reason(failure));
             }
         });
     }
@@ -133,22 +133,14 @@ public final class DefaultClientWorkload implements AutoCloseable {
     }
 
     /** Records a violation. Only the first 20 are kept, because one cluster failure fails thousands of requests. */
-    private void addViolation(GuaranteeViolation violation) {
-        synchronized (violations) {
-            if (violations.size() < MAX_VIOLATIONS) {
-                violations.add(violation);
-            }
+    private synchronized void addViolation(String guarantee, String description) {
+        if (violations.size() < MAX_VIOLATIONS) {
+            violations.add(new GuaranteeViolation(guarantee, description));
         }
     }
 
     public static List<String> services() {
-        return IntStream.range(0, SERVICES)
-                .mapToObj(DefaultClientWorkload::service)
-                .toList();
-    }
-
-    private static String service(int number) {
-        return "load-%02d".formatted(number);
+        return SERVICES;
     }
 
     /** Stops sending new requests, and returns true if none is in flight. */
@@ -177,10 +169,8 @@ public final class DefaultClientWorkload implements AutoCloseable {
     }
 
     /** Adds the violations and the request statistics to a report. */
-    public void addTo(RobustnessReport report) {
-        synchronized (violations) {
-            report.addAll(violations);
-        }
+    public synchronized void addTo(RobustnessReport report) {
+        report.addAll(violations);
         for (String method : List.of("register", "renew", "deregister", "discover")) {
             report.count(
                     method + ": succeeded, failed",

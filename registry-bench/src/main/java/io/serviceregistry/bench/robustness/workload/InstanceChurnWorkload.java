@@ -73,24 +73,19 @@ public final class InstanceChurnWorkload implements AutoCloseable {
             choice = random.nextInt(100);
             number = random.nextInt(1_000);
         }
-        if (choice < 45 || (choice < 55 && !abandonsLeases)) {
-            return client.async().register(spec(key, number).withLease(LeasePolicy.withoutTtl()));
-        }
+        Map<String, String> metadata = Map.of("number", Integer.toString(number));
         if (choice < 55) {
-            return client.async().register(spec(key, number).withLease(SHORT_LEASE));
+            LeasePolicy lease = choice >= 45 && abandonsLeases ? SHORT_LEASE : LeasePolicy.withoutTtl();
+            return client.async()
+                    .register(InstanceSpec.of(key).withMetadata(metadata).withLease(lease));
         }
         if (choice < 75) {
             return client.async().update(InstanceUpdate.of(key).withStatus(STATUSES.get(number % STATUSES.size())));
         }
         if (choice < 85) {
-            return client.async()
-                    .update(InstanceUpdate.of(key).withMetadata(Map.of("number", Integer.toString(number))));
+            return client.async().update(InstanceUpdate.of(key).withMetadata(metadata));
         }
         return client.async().deregister(key, 0);
-    }
-
-    private static InstanceSpec spec(InstanceKey key, int number) {
-        return InstanceSpec.of(key).withMetadata(Map.of("number", Integer.toString(number)));
     }
 
     @Override

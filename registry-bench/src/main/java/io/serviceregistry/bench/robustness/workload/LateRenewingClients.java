@@ -10,14 +10,12 @@ import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceKey;
 import io.serviceregistry.proto.v1.InstanceSpec;
-import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewalStatus;
-import io.serviceregistry.proto.v1.RequestId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -92,24 +90,15 @@ public final class LateRenewingClients {
     }
 
     private CompletableFuture<LeaseClient> grant(String instanceId, int firstNode) {
-        InstanceKey key = InstanceKey.newBuilder()
-                .setService(SERVICE)
-                .setInstanceId(instanceId)
-                .build();
-        RegisterRequest request = RegisterRequest.newBuilder()
-                // Without a request id, a timed-out attempt could be applied last and replace the client's lease.
-                .setRequestId(RequestId.newBuilder()
-                        .setClientId(UUID.randomUUID().toString())
-                        .setSequence(1))
-                .setInstance(InstanceSpec.newBuilder()
-                        .setKey(key)
-                        .setLease(LeasePolicy.newBuilder()
-                                .setTtlMillis(TTL.toMillis())
-                                .setNeverRemove(true)))
-                .build();
+        RegisterRequest.Builder request = RegisterRequest.newBuilder();
+        // Without a request id, a timed-out attempt could be applied last and replace the client's lease.
+        request.getRequestIdBuilder().setClientId(UUID.randomUUID().toString()).setSequence(1);
+        InstanceSpec.Builder instance = request.getInstanceBuilder();
+        instance.getKeyBuilder().setService(SERVICE).setInstanceId(instanceId);
+        instance.getLeaseBuilder().setTtlMillis(TTL.toMillis()).setNeverRemove(true);
         ClientLeaseChecker checker = new ClientLeaseChecker(instanceId, TTL.toNanos(), System.nanoTime());
-        return registerWithRetry(request, firstNode, MAX_GRANT_ATTEMPTS)
-                .thenApply(granted -> new LeaseClient(key, granted.getLeaseId(), checker));
+        return registerWithRetry(request.build(), firstNode, MAX_GRANT_ATTEMPTS)
+                .thenApply(granted -> new LeaseClient(instance.getKey(), granted.getLeaseId(), checker));
     }
 
     /** Sends a registration to each node in turn until it succeeds or the attempts are used up. */
@@ -147,10 +136,10 @@ public final class LateRenewingClients {
     public void checkExpiryCounts(Collection<Instance> stored) {
         long nowNanos = System.nanoTime();
         for (LeaseClient client : clients) {
+            String id = client.key.getInstanceId();
             stored.stream()
-                    .filter(instance ->
-                            instance.getSpec().getKey().getInstanceId().equals(client.key.getInstanceId()))
-                    .forEach(instance -> client.checker.onExpiryCount(instance.getLapses(), nowNanos));
+                    .filter(each -> each.getSpec().getKey().getInstanceId().equals(id))
+                    .forEach(each -> client.checker.onExpiryCount(each.getLapses(), nowNanos));
         }
     }
 
@@ -207,10 +196,8 @@ public final class LateRenewingClients {
 
         private CompletableFuture<RenewalResult> send(SingleNodeClient node, long callNanos) {
             boolean healthy = !faulty.contains(node.node());
-            return node.call(
-                            RegistrationServiceGrpc.getRenewMethod(),
-                            RenewRequest.newBuilder().addLeaseIds(leaseId).build(),
-                            CALL_TIMEOUT)
+            var request = RenewRequest.newBuilder().addLeaseIds(leaseId).build();
+            return node.call(RegistrationServiceGrpc.getRenewMethod(), request, CALL_TIMEOUT)
                     .handle((response, failure) -> {
                         long nowNanos = System.nanoTime();
                         if (healthy

@@ -2,7 +2,6 @@ package io.serviceregistry.bench.robustness.workload;
 
 import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
-import io.serviceregistry.bench.load.InstancePreloader;
 import io.serviceregistry.bench.load.RegistryLoadTarget;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -12,6 +11,7 @@ import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -34,7 +34,7 @@ public final class MassExpiryWorkload {
         this.ttl = ttl;
         try (RegistryLoadTarget target = new RegistryLoadTarget(
                 addresses, ClientCredentials.NONE, CONNECTIONS_PER_NODE, ttl, REMOVE_AFTER, seed)) {
-            leases = InstancePreloader.register(target, names, count);
+            leases = target.preload(names, count);
         }
     }
 
@@ -47,9 +47,8 @@ public final class MassExpiryWorkload {
         firstExpiryMillis = Long.MAX_VALUE;
         for (int from = 0; from < leases.length; from += BATCH_SIZE) {
             RenewRequest.Builder request = RenewRequest.newBuilder();
-            for (int i = from; i < Math.min(leases.length, from + BATCH_SIZE); i++) {
-                request.addLeaseIds(leases[i]);
-            }
+            Arrays.stream(leases, from, Math.min(leases.length, from + BATCH_SIZE))
+                    .forEach(request::addLeaseIds);
             RenewResponse response = node.call(RegistrationServiceGrpc.getRenewMethod(), request.build(), CALL_TIMEOUT)
                     .join();
             long expiryMillis = response.getHeader().getRegistryTimeMillis() + ttl.toMillis();

@@ -29,7 +29,6 @@ import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -170,22 +169,19 @@ public final class RandomOperationClient {
     }
 
     private void renew(InstanceKey key) {
-        List<Long> ids = new ArrayList<>();
+        RenewRequest.Builder request = RenewRequest.newBuilder();
         leases.forEach((held, lease) -> {
             if (held.equals(key) || (held.getService().equals(key.getService()) && random.nextInt(3) == 0)) {
-                ids.add(lease);
+                request.addLeaseIds(lease);
             }
         });
-        if (ids.isEmpty()) {
-            return;
+        if (request.getLeaseIdsCount() > 0) {
+            perform(RegistrationServiceGrpc.getRenewMethod(), request.build());
         }
-        RenewRequest request = RenewRequest.newBuilder().addAllLeaseIds(ids).build();
-        perform(RegistrationServiceGrpc.getRenewMethod(), request);
     }
 
     private void update(InstanceKey key) {
-        UpdateRequest.Builder request =
-                UpdateRequest.newBuilder().setRequestId(nextId()).setKey(key);
+        var request = UpdateRequest.newBuilder().setRequestId(nextId()).setKey(key);
         if (leases.containsKey(key) && random.nextBoolean()) {
             request.setLeaseId(leases.get(key));
         }
@@ -205,8 +201,7 @@ public final class RandomOperationClient {
     }
 
     private void deregister(InstanceKey key) {
-        DeregisterRequest.Builder request =
-                DeregisterRequest.newBuilder().setRequestId(nextId()).setKey(key);
+        var request = DeregisterRequest.newBuilder().setRequestId(nextId()).setKey(key);
         if (leases.containsKey(key) && random.nextInt(4) > 0) {
             request.setLeaseId(leases.get(key));
         }
@@ -214,11 +209,8 @@ public final class RandomOperationClient {
     }
 
     private void get(InstanceKey key) {
-        GetInstanceRequest request = GetInstanceRequest.newBuilder()
-                .setKey(key)
-                .setRead(randomReadOptions())
-                .build();
-        GetInstanceResponse found = perform(DiscoveryServiceGrpc.getGetInstanceMethod(), request);
+        var request = GetInstanceRequest.newBuilder().setKey(key).setRead(randomReadOptions());
+        GetInstanceResponse found = perform(DiscoveryServiceGrpc.getGetInstanceMethod(), request.build());
         if (found != null) {
             revisions.put(key, found.getInstance().getModifiedRevision());
         }
@@ -238,11 +230,8 @@ public final class RandomOperationClient {
     }
 
     private void list() {
-        ListServicesRequest request = ListServicesRequest.newBuilder()
-                .setPageSize(1_000)
-                .setRead(randomReadOptions())
-                .build();
-        perform(DiscoveryServiceGrpc.getListServicesMethod(), request);
+        var request = ListServicesRequest.newBuilder().setPageSize(1_000).setRead(randomReadOptions());
+        perform(DiscoveryServiceGrpc.getListServicesMethod(), request.build());
     }
 
     private ReadOptions randomReadOptions() {
@@ -291,15 +280,14 @@ public final class RandomOperationClient {
                 return response;
             } catch (CompletionException failure) {
                 String reason = GrpcErrorDetailsReader.reason(failure);
+                Map<String, String> details = GrpcErrorDetailsReader.details(failure);
                 operation.setReason(reason);
-                if (isDefiniteRejection(reason, GrpcErrorDetailsReader.details(failure), indeterminate)) {
-                    history.rejected(operation, GrpcErrorDetailsReader.details(failure));
+                if (isDefiniteRejection(reason, details, indeterminate)) {
+                    history.rejected(operation, details);
                     return null;
                 }
                 history.failed(isWrite ? "write" : "read", reason);
-                indeterminate |= !isWrite
-                        || !"not_applied"
-                                .equals(GrpcErrorDetailsReader.details(failure).get("outcome"));
+                indeterminate |= !isWrite || !"not_applied".equals(details.get("outcome"));
                 if (attempt == maxAttempts || stopping || random.nextInt(4) == 0) {
                     history.completed(operation.setOutcome(
                             indeterminate ? Outcome.OUTCOME_INDETERMINATE : Outcome.OUTCOME_NOT_APPLIED));

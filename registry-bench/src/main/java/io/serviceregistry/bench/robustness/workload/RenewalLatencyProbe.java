@@ -32,8 +32,7 @@ public final class RenewalLatencyProbe implements AutoCloseable {
 
         GrantedLease lease =
                 client.register(InstanceSpec.of(InstanceKey.of("probe", "p")).withLease(LeasePolicy.ofTtl(TTL)));
-        RenewRequest request =
-                RenewRequest.newBuilder().addLeaseIds(lease.leaseId()).build();
+        var request = RenewRequest.newBuilder().addLeaseIds(lease.leaseId()).build();
         List<SimulatedLoadClient> callers =
                 SimulatedLoadClient.copies(PER_SECOND * (int) DEADLINE.toSeconds(), call -> {
                     long startNanos = System.nanoTime();

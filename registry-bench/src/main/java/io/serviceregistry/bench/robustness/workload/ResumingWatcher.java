@@ -35,7 +35,7 @@ public final class ResumingWatcher {
     private final RandomGenerator random;
     private final Listener listener;
     private ResumePoint resumePoint;
-    private long delayMillis;
+    private volatile long delayMillis;
     private boolean stopped;
     private @Nullable Stream current;
 
@@ -69,7 +69,7 @@ public final class ResumingWatcher {
     }
 
     /** Sets the delay before each further response is requested, to simulate a slow consumer. */
-    public synchronized void delay(long millis) {
+    public void delay(long millis) {
         delayMillis = millis;
     }
 
@@ -114,10 +114,6 @@ public final class ResumingWatcher {
         resumePoint = resumePoint.toBuilder().setRevision(revision).build();
     }
 
-    private synchronized long delayMillis() {
-        return delayMillis;
-    }
-
     private synchronized void onClose(Stream from, String reason) {
         if (from == current && !stopped) {
             listener.completed(from.node, reason);
@@ -143,7 +139,7 @@ public final class ResumingWatcher {
         @Override
         public void onNext(WatchResponse response) {
             handle(this, response);
-            long delay = delayMillis();
+            long delay = delayMillis;
             if (delay == 0) {
                 requestNext();
             } else {

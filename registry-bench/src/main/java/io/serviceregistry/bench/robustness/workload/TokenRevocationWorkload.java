@@ -14,7 +14,6 @@ import io.serviceregistry.bench.robustness.inject.SeededShuffle;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
-import io.serviceregistry.proto.v1.LeasePolicy;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RenewRequest;
@@ -98,20 +97,12 @@ public final class TokenRevocationWorkload implements Runnable {
     }
 
     private void useEverywhere(GeneratedToken token) {
+        var renewal = RenewRequest.newBuilder().addLeaseIds(leaseId).build();
+        var read = DiscoverRequest.newBuilder().setService(SERVICE).build();
         for (SingleNodeClient connection : SeededShuffle.shuffled(nodes, random)) {
             SingleNodeClient node = connection.with(token.text());
-            use(
-                    token,
-                    Kind.KIND_RENEWAL,
-                    node,
-                    RegistrationServiceGrpc.getRenewMethod(),
-                    RenewRequest.newBuilder().addLeaseIds(leaseId).build());
-            use(
-                    token,
-                    Kind.KIND_READ,
-                    node,
-                    DiscoveryServiceGrpc.getDiscoverMethod(),
-                    DiscoverRequest.newBuilder().setService(SERVICE).build());
+            use(token, Kind.KIND_RENEWAL, node, RegistrationServiceGrpc.getRenewMethod(), renewal);
+            use(token, Kind.KIND_READ, node, DiscoveryServiceGrpc.getDiscoverMethod(), read);
             use(token, Kind.KIND_WRITE, node, RegistrationServiceGrpc.getRegisterMethod(), registration(node.node()));
             watch(token, node);
         }
@@ -162,10 +153,8 @@ public final class TokenRevocationWorkload implements Runnable {
     }
 
     private static RegisterRequest registration(String id) {
-        return RegisterRequest.newBuilder()
-                .setInstance(BenchmarkInstanceData.of(new InstanceNameGenerator.Name(SERVICE, id, 0))
-                        .setLease(LeasePolicy.newBuilder()
-                                .setTtlMillis(Duration.ofDays(1).toMillis())))
-                .build();
+        var instance = BenchmarkInstanceData.of(new InstanceNameGenerator.Name(SERVICE, id, 0));
+        instance.getLeaseBuilder().setTtlMillis(Duration.ofDays(1).toMillis());
+        return RegisterRequest.newBuilder().setInstance(instance).build();
     }
 }

@@ -55,13 +55,12 @@ public final class UnrenewedInstanceWorkload implements AutoCloseable {
     /** Registers one more instance, and polls until it is removed. */
     public synchronized void add() {
         Duration ttl = Duration.ofSeconds(SHORTEST_TTL_SECONDS + random.nextInt(DIFFERENT_TTLS));
-        Tracked tracked = new Tracked("dead-%04d".formatted(all.size()), ttl, System.nanoTime());
+        Tracked tracked = new Tracked("dead-%04d".formatted(all.size()), ttl);
         all.add(tracked);
+        InstanceSpec spec = InstanceSpec.of(InstanceKey.of(tracked.service, "only"))
+                .withLease(LeasePolicy.ofTtl(ttl).withRemoveAfter(REMOVE_AFTER));
         var unused = client.async()
-                .register(
-                        InstanceSpec.of(InstanceKey.of(tracked.service, "only"))
-                                .withLease(LeasePolicy.ofTtl(ttl).withRemoveAfter(REMOVE_AFTER)),
-                        RegisterCondition.none())
+                .register(spec, RegisterCondition.none())
                 .whenComplete((granted, failure) -> tracked.registered(granted));
     }
 
@@ -109,16 +108,15 @@ public final class UnrenewedInstanceWorkload implements AutoCloseable {
     private final class Tracked {
         private final String service;
         private final Duration ttl;
-        private final long sentNanos;
+        private final long sentNanos = System.nanoTime();
         private long grantedMillis;
         private long lastSeenMillis;
         private volatile long removedNanos;
         private volatile boolean failed;
 
-        private Tracked(String service, Duration ttl, long sentNanos) {
+        private Tracked(String service, Duration ttl) {
             this.service = service;
             this.ttl = ttl;
-            this.sentNanos = sentNanos;
         }
 
         private void registered(@Nullable GrantedLease granted) {

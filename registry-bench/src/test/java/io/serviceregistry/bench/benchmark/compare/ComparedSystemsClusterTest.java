@@ -9,7 +9,6 @@ import io.serviceregistry.bench.etcd.KVGrpc;
 import io.serviceregistry.bench.etcd.RangeRequest;
 import io.serviceregistry.bench.load.GrpcChannels;
 import io.serviceregistry.bench.load.InstanceNameGenerator;
-import io.serviceregistry.bench.load.InstancePreloader;
 import io.serviceregistry.bench.load.LoadDriver;
 import io.serviceregistry.bench.load.LoadPhases;
 import io.serviceregistry.bench.load.LoadResult;
@@ -75,8 +74,8 @@ class ComparedSystemsClusterTest {
         servers.awaitReady();
         try (LoadTarget target = servers.target(1)) {
             InstanceNameGenerator names = new InstanceNameGenerator("read", 30);
-            InstancePreloader.register(target, names, 30);
-            InstancePreloader.register(target, names, 30);
+            target.preload(names, 30);
+            target.preload(names, 30);
 
             LoadResult result = hundredCalls(Workload.DISCOVER.callers(target, size(8), names, new long[0]));
 
@@ -109,7 +108,7 @@ class ComparedSystemsClusterTest {
 
     private static void renewalsAndReadsSucceed(LoadTarget target) {
         InstanceNameGenerator names = new InstanceNameGenerator("read");
-        long[] leases = InstancePreloader.register(target, names, Workload.MIXED.initialInstances(size(8)));
+        long[] leases = target.preload(names, Workload.MIXED.initialInstances(size(8)));
         List<SimulatedLoadClient> callers = Workload.MIXED.callers(target, size(8), names, leases);
 
         LoadResult result = hundredCalls(callers);

@@ -38,7 +38,7 @@ class MergedRaftLogTest {
     @Test
     void anEntryThatASnapshotCoversIsCommitted() {
         MergedRaftLog merged = MergedRaftLog.of(List.of(log(2, 9), log(9, 9), log(2, 5)));
-        assertThat(merged.lastIndex()).isEqualTo(9);
+        assertThat(merged.firstIndex() + merged.entries().size() - 1).isEqualTo(9);
         assertThat(merged.uncommitted()).isEmpty();
     }
 

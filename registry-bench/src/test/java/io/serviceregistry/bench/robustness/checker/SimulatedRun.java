@@ -110,7 +110,7 @@ final class SimulatedRun {
 
     static OperationHistory history(List<HistoryOp> operations, List<WatchPiece> watch) {
         TreeMap<Integer, List<WatchPiece>> watches = new TreeMap<>(Map.of(1, watch));
-        return OperationHistory.of(HistoryHeader.getDefaultInstance(), operations, watches, List.of(), false);
+        return new OperationHistory(HistoryHeader.getDefaultInstance(), operations, watches, List.of(), false);
     }
 
     static List<ExportedLog> logs(List<ExportedEntry> entries) {

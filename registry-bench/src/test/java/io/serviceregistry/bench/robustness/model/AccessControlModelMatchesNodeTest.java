@@ -83,7 +83,7 @@ class AccessControlModelMatchesNodeTest {
         for (InputStream in = new ByteArrayInputStream(snapshot.toByteArray()); in.available() > 0; ) {
             records.add(SnapshotRecord.parseDelimitedFrom(in));
         }
-        assertThat(model.rows()).isEqualTo(new RegistryModel(records).rows());
+        assertThat(ModelRows.of(model)).isEqualTo(ModelRows.of(new RegistryModel(records)));
     }
 
     private Entry withAccessControl(LogEntry next, RegistryModel model) throws IOException {

@@ -63,7 +63,7 @@ class ModelMatchesNodeTest {
                 compare(node.apply(command), effects.get(c), command);
             }
             if (i % FULL_COMPARE_EVERY == 0 || i == ENTRIES - 1) {
-                assertThat(model.rows()).isEqualTo(new RegistryModel(records(node.image())).rows());
+                assertThat(ModelRows.of(model)).isEqualTo(ModelRows.of(new RegistryModel(records(node.image()))));
                 compareReads(new CatalogView(node.image()), model);
             }
         }

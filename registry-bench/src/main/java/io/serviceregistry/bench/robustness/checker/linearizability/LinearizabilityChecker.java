@@ -245,16 +245,9 @@ public final class LinearizabilityChecker<S, O> {
         private void step(SearchNode<S> position) {
             boolean last = from.part() + 1 == parts.get(from.current()).size();
             for (S state : LinearizabilityChecker.this.next(position.state(), part, calls.get(from.current()), by)) {
-                found.add(
-                        last
-                                ? new SearchNode<>(
-                                        with(position.required(), from.current()), position.optional(), state, NONE, 0)
-                                : new SearchNode<>(
-                                        position.required(),
-                                        position.optional(),
-                                        state,
-                                        from.current(),
-                                        from.part() + 1));
+                SearchNode<S> next = new SearchNode<>(
+                        position.required(), position.optional(), state, from.current(), from.part() + 1);
+                found.add(last ? done(next, from.current()) : next);
             }
         }
     }

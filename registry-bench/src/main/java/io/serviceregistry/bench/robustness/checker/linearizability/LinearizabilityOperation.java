@@ -10,6 +10,16 @@ public sealed interface LinearizabilityOperation {
     /** Returns the id of the instance that the operation targets, or empty if it targets the whole service. */
     Optional<String> instanceId();
 
+    /** An operation that may change one instance. */
+    sealed interface Write extends LinearizabilityOperation {
+        String instance();
+
+        @Override
+        default Optional<String> instanceId() {
+            return Optional.of(instance());
+        }
+    }
+
     /**
      * The client-supplied fields of an instance that the linearizability check compares.
      *
@@ -45,12 +55,7 @@ public sealed interface LinearizabilityOperation {
             boolean completed,
             String reason,
             long leaseId)
-            implements LinearizabilityOperation {
-        @Override
-        public Optional<String> instanceId() {
-            return Optional.of(instance);
-        }
-    }
+            implements Write {}
 
     /**
      * An update of an instance and its result.
@@ -66,29 +71,13 @@ public sealed interface LinearizabilityOperation {
             boolean completed,
             String reason,
             long version)
-            implements LinearizabilityOperation {
-        @Override
-        public Optional<String> instanceId() {
-            return Optional.of(instance);
-        }
-    }
+            implements Write {}
 
     /** A deregistration and its result. */
-    record Deregister(String instance, long leaseId, boolean completed, String reason)
-            implements LinearizabilityOperation {
-        @Override
-        public Optional<String> instanceId() {
-            return Optional.of(instance);
-        }
-    }
+    record Deregister(String instance, long leaseId, boolean completed, String reason) implements Write {}
 
     /** A lease renewal and its result; {@code status} is empty if the renewal is indeterminate. */
-    record Renew(String instance, long leaseId, String status) implements LinearizabilityOperation {
-        @Override
-        public Optional<String> instanceId() {
-            return Optional.of(instance);
-        }
-    }
+    record Renew(String instance, long leaseId, String status) implements Write {}
 
     /**
      * An atomic read of one or more instances.

@@ -9,6 +9,7 @@ import io.serviceregistry.bench.robustness.checker.linearizability.Linearizabili
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Register;
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Renew;
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Update;
+import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityOperation.Write;
 import io.serviceregistry.bench.robustness.checker.linearizability.LinearizabilityState.InstanceState;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,24 +76,20 @@ public final class ServiceSequentialModel
     @Override
     public List<LinearizabilityState> next(
             LinearizabilityState state, LinearizabilityOperation operation, long callNanos, long byNanos) {
+        if (!(operation instanceof Write write)) {
+            return read(state, (Read) operation, byNanos).map(List::of).orElse(List.of());
+        }
         List<LinearizabilityState> next = new ArrayList<>();
-        if (operation instanceof Read read) {
-            read(state, read, byNanos).ifPresent(next::add);
-        } else if (operation instanceof Register register) {
-            for (Optional<InstanceState> cell : possibleStates(state.find(register.instance()), byNanos)) {
-                register(state, cell, register, callNanos, next);
-            }
-        } else if (operation instanceof Update update) {
-            for (Optional<InstanceState> cell : possibleStates(state.find(update.instance()), byNanos)) {
-                update(state, cell, update, next);
-            }
-        } else if (operation instanceof Deregister deregister) {
-            for (Optional<InstanceState> cell : possibleStates(state.find(deregister.instance()), byNanos)) {
-                deregister(state, cell, deregister, next);
-            }
-        } else if (operation instanceof Renew renew) {
-            for (Optional<InstanceState> cell : possibleStates(state.find(renew.instance()), byNanos)) {
-                renew(state, cell, renew, callNanos, next);
+        for (Optional<InstanceState> cell : possibleStates(state.find(write.instance()), byNanos)) {
+            LinearizabilityState before = state.with(write.instance(), cell);
+            if (write instanceof Register register) {
+                register(before, register, callNanos, next);
+            } else if (write instanceof Update update) {
+                update(before, update, next);
+            } else if (write instanceof Deregister deregister) {
+                deregister(before, deregister, next);
+            } else if (write instanceof Renew renew) {
+                renew(before, renew, callNanos, next);
             }
         }
         return next;
@@ -109,11 +106,8 @@ public final class ServiceSequentialModel
     }
 
     private static void register(
-            LinearizabilityState state,
-            Optional<InstanceState> cell,
-            Register operation,
-            long callNanos,
-            List<LinearizabilityState> next) {
+            LinearizabilityState state, Register operation, long callNanos, List<LinearizabilityState> next) {
+        Optional<InstanceState> cell = state.find(operation.instance());
         long currentLease = cell.map(InstanceState::leaseId).orElse(0L);
         boolean present = cell.isPresent();
         boolean mayReject = switch (operation.condition()) {
@@ -126,10 +120,9 @@ public final class ServiceSequentialModel
                 || (operation.condition() == Condition.PREVIOUS_LEASE
                         && (currentLease == 0 || operation.previousLeaseId() >= currentLease));
         String rejection = operation.condition() == Condition.IF_ABSENT ? "INSTANCE_EXISTS" : "LEASE_REPLACED";
-        LinearizabilityState as = state.with(operation.instance(), cell);
         if (mayReject && operation.reason().equals(rejection)) {
             if (!present) {
-                next.add(as);
+                next.add(state);
             } else if (currentLease == 0 || currentLease == operation.leaseId()) {
                 next.add(state.with(
                         operation.instance(),
@@ -151,14 +144,10 @@ public final class ServiceSequentialModel
         }
     }
 
-    private static void update(
-            LinearizabilityState state,
-            Optional<InstanceState> cell,
-            Update operation,
-            List<LinearizabilityState> next) {
-        LinearizabilityState as = state.with(operation.instance(), cell);
+    private static void update(LinearizabilityState state, Update operation, List<LinearizabilityState> next) {
+        Optional<InstanceState> cell = state.find(operation.instance());
         if (isLeaseRejection(cell, operation.leaseId(), operation.reason())) {
-            next.add(as);
+            next.add(state);
         }
         if (cell.isEmpty() || !leaseMayMatch(cell.get(), operation.leaseId())) {
             return;
@@ -190,13 +179,10 @@ public final class ServiceSequentialModel
         }
     }
 
-    private static void deregister(
-            LinearizabilityState state,
-            Optional<InstanceState> cell,
-            Deregister operation,
-            List<LinearizabilityState> next) {
+    private static void deregister(LinearizabilityState state, Deregister operation, List<LinearizabilityState> next) {
+        Optional<InstanceState> cell = state.find(operation.instance());
         if (isLeaseRejection(cell, operation.leaseId(), operation.reason())) {
-            next.add(state.with(operation.instance(), cell));
+            next.add(state);
         }
         if (cell.isPresent()
                 && leaseMayMatch(cell.get(), operation.leaseId())
@@ -206,11 +192,8 @@ public final class ServiceSequentialModel
     }
 
     private static void renew(
-            LinearizabilityState state,
-            Optional<InstanceState> cell,
-            Renew operation,
-            long callNanos,
-            List<LinearizabilityState> next) {
+            LinearizabilityState state, Renew operation, long callNanos, List<LinearizabilityState> next) {
+        Optional<InstanceState> cell = state.find(operation.instance());
         String status = operation.status();
         boolean unknown = status.isEmpty();
         // An indeterminate renewal only matters for an expired instance. Otherwise it would merely narrow the time at
@@ -227,7 +210,7 @@ public final class ServiceSequentialModel
         }
         boolean dead = cell.isEmpty() || cell.get().leaseId() != operation.leaseId();
         if (dead && (status.equals("REPLACED") || status.equals("UNKNOWN"))) {
-            next.add(state.with(operation.instance(), cell));
+            next.add(state);
         }
     }
 
