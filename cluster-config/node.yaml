@@ -124,6 +124,21 @@ watch:
   # The maximum number of concurrent watches on this node. At the limit, callers get equal shares.
   max-watches: 10000            # 1..1000000
 
+# A small key-value store for configuration, also served by the Consul API.
+kv:
+  # Whether this node serves the key-value store. Stored keys are replicated and retained either way.
+  enabled: false
+  # Cluster-wide: the maximum total size of all keys and values.
+  max-size: 32MB                    # 1KB..256MB
+  # Cluster-wide: the maximum number of keys.
+  max-keys: 50000                   # 1..200000
+  # Cluster-wide: the maximum size of one value.
+  max-value-size: 128KB             # 1KB..512KB
+  # The rate limit of writes. The leader applies it to the whole cluster.
+  max-writes-per-second: 200        # 1..1000000
+  # The rate limit of written bytes. The leader applies it to the whole cluster.
+  max-write-size-per-second: 256KB  # 1KB..1GB
+
 limits:
   # Cluster-wide: the maximum number of instances per service, and in total.
   max-instances-per-service: 100000  # 1..1000000

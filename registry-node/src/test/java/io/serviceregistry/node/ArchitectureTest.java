@@ -82,9 +82,11 @@ class ArchitectureTest {
         lease:      common permission command kernel
         catalog:    common permission command kernel lease
         cluster:    common permission command kernel lease
+        lock:       common permission command kernel lease
+        kv:         common permission command kernel lock
         change:     common catalog
-        state:      common permission command kernel access lease catalog cluster change
-        view:       common permission command kernel access lease catalog cluster state
+        state:      common permission command kernel access lease catalog cluster lock kv change
+        view:       common permission command kernel access lease catalog cluster lock kv state
         """;
 
     @ArchTest

@@ -4,6 +4,8 @@ import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.KeyValueOperations;
+import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -22,4 +24,6 @@ public record ApiOperations(
         NamespaceLister namespaces,
         RecentChangesReader pastChanges,
         GrantOperations granting,
-        ServiceHistoryReader history) {}
+        ServiceHistoryReader history,
+        LockOperations locks,
+        KeyValueOperations keys) {}

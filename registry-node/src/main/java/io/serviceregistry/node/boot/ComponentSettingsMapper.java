@@ -45,7 +45,10 @@ final class ComponentSettingsMapper {
     static ReplicaSettings replica(NodeConfig config, int supportedLevel) {
         WatchConfig watch = config.watch();
         WriteQueueLimits lanes = new WriteQueueLimits(
-                config.limits().queueCommands(), config.limits().queueBytes());
+                config.limits().queueCommands(),
+                config.limits().queueBytes(),
+                config.kv().maxWritesPerSecond(),
+                config.kv().maxBytesPerSecond());
         return new ReplicaSettings(
                 config.node().id(),
                 supportedLevel,
@@ -53,7 +56,8 @@ final class ComponentSettingsMapper {
                 new WatchLimits(watch.historyChanges(), watch.historyBytes(), watch.maxWatches()),
                 WriteBatchConfig.of(config.lease().tick(), lanes, config.clusterSettings()),
                 READ_ATTEMPT_TIMEOUT,
-                config.auth().enforced());
+                config.auth().enforced(),
+                config.kv().enabled() ? config.kv().limits() : null);
     }
 
     /** Returns the memory limits: a quarter of the heap for responses, and half for open calls (10,000 HTTP watches with 256 MiB). */

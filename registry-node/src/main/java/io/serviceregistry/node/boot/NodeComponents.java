@@ -8,10 +8,13 @@ import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
 import io.serviceregistry.node.api.operation.BackupOperations;
+import io.serviceregistry.node.api.operation.BlockingReader;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.operation.LocalCatalogSource;
+import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -232,6 +235,8 @@ final class NodeComponents {
                 views,
                 new RequestIdGenerator(config.node().id(), new SecureRandom(), views),
                 admission);
+        BlockingReader blockingReads = new BlockingReader(
+                reads, admission, views, replica.state().topicWaiters(), clock, threads.timer(), threads.completions());
         return new ApiOperations(
                 new RegistrationOperations(submissions, replica.renewals()::renew, admission),
                 new DiscoveryOperations(
@@ -259,7 +264,9 @@ final class NodeComponents {
                 new RecentChangesReader(
                         roster.id(), reads, admission, replica.state().watches().history()),
                 new GrantOperations(roster.id(), auth, reads, submissions, admission),
-                new ServiceHistoryReader(roster.id(), reads, admission));
+                new ServiceHistoryReader(roster.id(), reads, admission),
+                new LockOperations(roster.id(), submissions, blockingReads),
+                new KeyValueOperations(roster.id(), config.kv().enabled(), submissions, blockingReads));
     }
 
     private Collection<String> votersIfLeading() {

@@ -24,6 +24,8 @@ public final class CommandCodec {
         CatalogCommandCodec.register(FORMATS);
         AccessCodec.register(FORMATS);
         ClusterCodec.register(FORMATS);
+        LockCodec.register(FORMATS);
+        KeyValueCodec.register(FORMATS);
     }
 
     private CommandCodec() {}

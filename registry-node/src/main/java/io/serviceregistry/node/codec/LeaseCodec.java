@@ -13,6 +13,7 @@ import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.LeaseOwner;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
+import io.serviceregistry.node.core.lock.SessionName;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
@@ -84,9 +85,13 @@ final class LeaseCodec {
     static LeaseRecord toProto(Lease lease) {
         LeaseRecord.Builder proto = LeaseRecord.newBuilder()
                 .setLeaseId(lease.id())
-                .setKey(toProto(lease.owner()))
                 .setTtlMillis(lease.ttlMillis())
                 .setRenewals(lease.renewals());
+        if (lease.owner() instanceof SessionName session) {
+            proto.setSession(LockCodec.toProto(session.name()));
+        } else {
+            proto.setKey(toProto(lease.owner()));
+        }
         if (lease.deadlineMillis() != Lease.NO_DEADLINE) {
             proto.setDeadlineMillis(lease.deadlineMillis());
         }
@@ -96,16 +101,23 @@ final class LeaseCodec {
     /** Decodes a lease. If its owner equals {@code known}, the key of the instance with this lease id, that object is reused. */
     static Lease lease(LeaseRecord proto, @Nullable InstanceKey known) {
         rejectUnknown(proto);
+        return new Lease(
+                proto.getLeaseId(),
+                owner(proto, known),
+                proto.getTtlMillis(),
+                proto.hasDeadlineMillis() ? proto.getDeadlineMillis() : Lease.NO_DEADLINE,
+                proto.getRenewals());
+    }
+
+    private static LeaseOwner owner(LeaseRecord proto, @Nullable InstanceKey known) {
+        if (proto.hasSession()) {
+            return new SessionName(LockCodec.name(!proto.hasKey(), proto.getSession(), proto));
+        }
         require(proto.hasKey(), proto, "key");
         InstanceKey key = known == null
                 ? SharedTypesCodec.key(proto.getKey())
                 : SharedTypesCodec.key(proto.getKey(), known.service());
-        return new Lease(
-                proto.getLeaseId(),
-                known != null && known.equals(key) ? known : key,
-                proto.getTtlMillis(),
-                proto.hasDeadlineMillis() ? proto.getDeadlineMillis() : Lease.NO_DEADLINE,
-                proto.getRenewals());
+        return known != null && known.equals(key) ? known : key;
     }
 
     static ReplacedLeaseRecord toProto(ReplacedLease lease) {
@@ -121,7 +133,7 @@ final class LeaseCodec {
         return new ReplacedLease(proto.getLeaseId(), SharedTypesCodec.key(proto.getKey()));
     }
 
-    /** Encodes the owner of a lease. The schema has a field only for instances; another type of owner needs a field of its own. */
+    /** Encodes the owner of a lease, which must be an instance. */
     private static io.serviceregistry.proto.log.v1.InstanceKey toProto(LeaseOwner owner) {
         return SharedTypesCodec.toProto((InstanceKey) owner);
     }

@@ -7,8 +7,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
+import io.serviceregistry.node.core.kv.KeyValueImage;
+import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.proto.log.v1.LockHeaderRecord;
 import io.serviceregistry.proto.log.v1.SnapshotEnd;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.IOException;
@@ -59,7 +62,27 @@ public final class StateImageCodec {
         }
         writer.writeAll(image.access().grants(), row -> next().setGrant(AccessCodec.toProto(row)));
         writer.writeAll(image.history(), row -> next().setDeed(CatalogRecordCodec.toProto(row)));
+        writeLocks(image.locks(), writer);
+        writeKeys(image.keys(), writer);
         writer.end();
+    }
+
+    private static void writeLocks(LockImage locks, Writer writer) throws IOException {
+        if (locks.revision() != 0) {
+            writer.write(next().setLockHeader(LockHeaderRecord.newBuilder().setRevision(locks.revision())));
+        }
+        writer.writeAll(locks.sessions(), row -> next().setSession(LockCodec.toProto(row)));
+        writer.writeAll(locks.claims(), row -> next().setLockClaim(LockCodec.toProto(row)));
+    }
+
+    private static void writeKeys(KeyValueImage keys, Writer writer) throws IOException {
+        if (!keys.scalars().equals(KeyValueImage.Scalars.INITIAL)) {
+            writer.write(next().setKeyValueHeader(KeyValueCodec.toProto(keys.scalars())));
+        }
+        writer.writeAll(keys.entries(), row -> next().setKeyValue(KeyValueCodec.toProto(row)));
+        writer.writeAll(keys.tombstones(), row -> next().setTombstone(KeyValueCodec.toProto(row)));
+        writer.writeAll(keys.prefixTombstones(), row -> next().setPrefixTombstone(KeyValueCodec.toProto(row)));
+        writer.writeAll(keys.lockDelays(), row -> next().setLockDelay(KeyValueCodec.toProto(row)));
     }
 
     private static SnapshotRecord.Builder next() {

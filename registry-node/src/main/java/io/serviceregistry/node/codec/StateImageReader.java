@@ -13,12 +13,20 @@ import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.kv.KeyLockDelay;
+import io.serviceregistry.node.core.kv.KeyRevision;
+import io.serviceregistry.node.core.kv.KeyValue;
+import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
+import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockImage;
+import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.AccessRecord;
@@ -59,6 +67,16 @@ final class StateImageReader {
     private final PresortedMapBuilder<String, Grant> grants = new PresortedMapBuilder<>(Grant::principal);
     private final PresortedMapBuilder<Long, ChangeHistoryRecord> history =
             new PresortedMapBuilder<>(ChangeHistoryRecord::number);
+    private final PresortedMapBuilder<Long, LockSession> sessions = new PresortedMapBuilder<>(LockSession::id);
+    private final PresortedMapBuilder<LockClaim.Position, LockClaim> claims =
+            new PresortedMapBuilder<>(LockClaim::position);
+    private final PresortedMapBuilder<QualifiedName, KeyValue> keys = new PresortedMapBuilder<>(KeyValue::key);
+    private final PresortedMapBuilder<QualifiedName, KeyRevision> tombstones =
+            new PresortedMapBuilder<>(KeyRevision::key);
+    private final PresortedMapBuilder<QualifiedName, KeyRevision> prefixTombstones =
+            new PresortedMapBuilder<>(KeyRevision::key);
+    private final PresortedMapBuilder<QualifiedName, KeyLockDelay> lockDelays =
+            new PresortedMapBuilder<>(KeyLockDelay::key);
     private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable PendingService pending;
@@ -66,6 +84,8 @@ final class StateImageReader {
     private int section;
     private DigestComparison comparison = DigestComparison.NONE;
     private AccessRecord access = AccessRecord.getDefaultInstance();
+    private long lockRevision;
+    private KeyValueImage.Scalars keyScalars = KeyValueImage.Scalars.INITIAL;
     private boolean ended;
 
     StateImageReader(String expectedClusterId) {
@@ -85,7 +105,12 @@ final class StateImageReader {
     /** Validates the next snapshot record and adds it to the state. */
     void accept(SnapshotRecord proto) {
         int next = section(proto);
-        boolean once = proto.hasHeader() || proto.hasAgreement() || proto.hasAccess() || proto.hasEnd();
+        boolean once = proto.hasHeader()
+                || proto.hasAgreement()
+                || proto.hasAccess()
+                || proto.hasLockHeader()
+                || proto.hasKeyValueHeader()
+                || proto.hasEnd();
         if ((records == 0) != proto.hasHeader() || next < section || (once && next == section)) {
             throw corrupt(proto, proto.getRecordCase() + " is out of order");
         }
@@ -115,7 +140,15 @@ final class StateImageReader {
             case ACCESS -> 12;
             case GRANT -> 13;
             case DEED -> 14;
-            case END -> 15;
+            case LOCK_HEADER -> 15;
+            case SESSION -> 16;
+            case LOCK_CLAIM -> 17;
+            case KEY_VALUE_HEADER -> 18;
+            case KEY_VALUE -> 19;
+            case TOMBSTONE -> 20;
+            case PREFIX_TOMBSTONE -> 21;
+            case LOCK_DELAY -> 22;
+            case END -> 23;
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         };
     }
@@ -153,6 +186,18 @@ final class StateImageReader {
             case ACCESS -> access = proto.getAccess();
             case GRANT -> grants.append(AccessCodec.grant(proto.getGrant()), proto);
             case DEED -> history.append(CatalogRecordCodec.historyRecord(proto.getDeed(), interner), proto);
+            case LOCK_HEADER -> {
+                rejectUnknown(proto.getLockHeader());
+                lockRevision = proto.getLockHeader().getRevision();
+            }
+            case SESSION -> sessions.append(LockCodec.session(proto.getSession()), proto);
+            case LOCK_CLAIM -> claims.append(LockCodec.claim(proto.getLockClaim()), proto);
+            case KEY_VALUE_HEADER -> keyScalars = KeyValueCodec.scalars(proto.getKeyValueHeader());
+            case KEY_VALUE -> keys.append(KeyValueCodec.entry(proto.getKeyValue()), proto);
+            case TOMBSTONE -> tombstones.append(KeyValueCodec.tombstone(proto.getTombstone()), proto);
+            case PREFIX_TOMBSTONE ->
+                prefixTombstones.append(KeyValueCodec.tombstone(proto.getPrefixTombstone()), proto);
+            case LOCK_DELAY -> lockDelays.append(KeyValueCodec.lockDelay(proto.getLockDelay()), proto);
             case END -> end(proto.getEnd());
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         }
@@ -219,6 +264,13 @@ final class StateImageReader {
                 comparison,
                 AccessCodec.access(access, TreePMap.fromSortedMap(grants)),
                 TreePMap.fromSortedMap(history),
+                new LockImage(lockRevision, TreePMap.fromSortedMap(sessions), TreePMap.fromSortedMap(claims)),
+                KeyValueImage.of(
+                        keyScalars,
+                        TreePMap.fromSortedMap(keys),
+                        TreePMap.fromSortedMap(tombstones),
+                        TreePMap.fromSortedMap(prefixTombstones),
+                        TreePMap.fromSortedMap(lockDelays)),
                 0);
         RegistryState state = new RegistryState(read);
         long digest = state.image().digest();

@@ -15,6 +15,7 @@ import io.serviceregistry.node.config.section.DiskConfig;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.config.section.EurekaConfig;
 import io.serviceregistry.node.config.section.HealthCheckConfig;
+import io.serviceregistry.node.config.section.KeyValueConfig;
 import io.serviceregistry.node.config.section.LeaseConfig;
 import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.config.section.LoggingConfig;
@@ -49,6 +50,7 @@ public record NodeConfig(
         SelfPreservationConfig storm,
         ConsistencyCheckConfig agreement,
         WatchConfig watch,
+        KeyValueConfig kv,
         LimitsConfig limits,
         TlsConfig tls,
         AuthConfig auth,

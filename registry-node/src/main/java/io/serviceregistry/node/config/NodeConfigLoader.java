@@ -15,6 +15,7 @@ import io.serviceregistry.node.config.section.DiskConfig;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.config.section.EurekaConfig;
 import io.serviceregistry.node.config.section.HealthCheckConfig;
+import io.serviceregistry.node.config.section.KeyValueConfig;
 import io.serviceregistry.node.config.section.LeaseConfig;
 import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.config.section.LoggingConfig;
@@ -107,6 +108,7 @@ public final class NodeConfigLoader {
                         values.number("watch.history-changes"),
                         values.size("watch.history-size"),
                         values.number("watch.max-watches")),
+                KeyValueConfig.read(values),
                 new LimitsConfig(
                         values.number("limits.max-instances-per-service"),
                         values.number("limits.max-instances"),

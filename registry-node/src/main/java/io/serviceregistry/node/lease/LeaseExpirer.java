@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 /**
  * Leader task that proposes the expiry of leases that were not renewed, and later the removal of their expired instances.
  *
- * <p>It finds new leases for its {@link LeaseExpiryIndex} in the change feed. The feed's callbacks only queue them; all other
+ * <p>It finds new instance leases for its {@link LeaseExpiryIndex} in the change feed, and new sessions in the view. The feed's callbacks only queue them; all other
  * methods are called by the proposer thread.
  */
 public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
@@ -52,6 +52,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
     private volatile boolean isLeader;
     private boolean more;
     private long term;
+    private long lastSessionId;
 
     @Override
     public boolean accepts(ChangeSet changes) {
@@ -91,6 +92,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
         // A view is published before its changes are reported, so a lease missing from a view taken after the leader
         // flag was set will still be reported. A lease found both ways is checked twice, which is harmless.
         CatalogView view = current.get();
+        lastSessionId = view.image().scalars().nextLeaseId() - 1;
         for (Lease lease : view.image().leases().values()) {
             if (lease.ttlMillis() != InstanceSpec.NO_TTL) {
                 index.add(lease.id(), nextCheckMillis(lease, view));
@@ -109,6 +111,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
     @Override
     public List<Command> dueCommands(CatalogView view, long timeMillis) {
         addGranted(view);
+        addSessions(view);
         List<LeaseExpiryCandidate> due = new ArrayList<>();
         index.poll(timeMillis, MAX_PER_ENTRY, leaseId -> check(leaseId, view, timeMillis, due));
         more = index.isDue(timeMillis);
@@ -126,10 +129,23 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
                 first != null && first.revision() <= view.image().revision();
                 first = granted.peek()) {
             granted.remove();
-            view.findLease(first.leaseId())
-                    .filter(lease -> lease.ttlMillis() != InstanceSpec.NO_TTL)
-                    .ifPresent(lease -> index.add(lease.id(), nextCheckMillis(lease, view)));
+            schedule(first.leaseId(), view);
         }
+    }
+
+    /** Sessions cause no catalog changes. Their ids only rise, so the new ones are at the end of their table. */
+    private void addSessions(CatalogView view) {
+        var sessions = view.image().locks().sessions();
+        for (Long id = sessions.higherKey(lastSessionId); id != null; id = sessions.higherKey(id)) {
+            lastSessionId = id;
+            schedule(id, view);
+        }
+    }
+
+    private void schedule(long leaseId, CatalogView view) {
+        view.findLease(leaseId)
+                .filter(lease -> lease.ttlMillis() != InstanceSpec.NO_TTL)
+                .ifPresent(lease -> index.add(lease.id(), nextCheckMillis(lease, view)));
     }
 
     /** Returns the number of scheduled expiry checks, which is about one per lease. */

@@ -94,6 +94,7 @@ final class PeerMessageMapper {
         return switch (reason) {
             // For the forwarding node, all three mean that it must find the leader again.
             case NOT_LEADER, NO_LEADER, STOPPING -> NotProposed.NOT_PROPOSED_NOT_LEADER;
+            case KEY_WRITE_RATE_LIMIT -> NotProposed.NOT_PROPOSED_KEY_WRITE_RATE_LIMIT;
             case OVERLOADED -> NotProposed.NOT_PROPOSED_OVERLOADED;
             case DEADLINE_PASSED -> NotProposed.NOT_PROPOSED_DEADLINE_PASSED;
         };
@@ -102,6 +103,7 @@ final class PeerMessageMapper {
     private static ForwardedOutcome notProposed(NotProposed reason) {
         return switch (reason) {
             case NOT_PROPOSED_NOT_LEADER -> new ForwardedOutcome(null, Reason.NOT_LEADER);
+            case NOT_PROPOSED_KEY_WRITE_RATE_LIMIT -> new ForwardedOutcome(null, Reason.KEY_WRITE_RATE_LIMIT);
             case NOT_PROPOSED_OVERLOADED -> new ForwardedOutcome(null, Reason.OVERLOADED);
             case NOT_PROPOSED_DEADLINE_PASSED -> new ForwardedOutcome(null, Reason.DEADLINE_PASSED);
             // An unknown reason from a newer version does not prove that the command was not proposed.
@@ -115,6 +117,7 @@ final class PeerMessageMapper {
             case LEAVE -> io.serviceregistry.proto.peer.v1.Lane.LANE_LEAVE;
             case READ -> io.serviceregistry.proto.peer.v1.Lane.LANE_READ;
             case REGISTRATION -> io.serviceregistry.proto.peer.v1.Lane.LANE_REGISTRATION;
+            case KEY_VALUE -> io.serviceregistry.proto.peer.v1.Lane.LANE_KEY_VALUE;
             case DUTY -> throw new IllegalArgumentException("lane: DUTY (expected: one that is forwarded)");
         };
     }
@@ -123,6 +126,7 @@ final class PeerMessageMapper {
         return switch (lane) {
             case LANE_RENEWAL -> WritePriority.RENEWAL;
             case LANE_LEAVE -> WritePriority.LEAVE;
+            case LANE_KEY_VALUE -> WritePriority.KEY_VALUE;
             case LANE_READ -> WritePriority.READ;
             // An unknown write queue from a newer version gets the lowest priority.
             case LANE_REGISTRATION, LANE_UNSPECIFIED, UNRECOGNIZED -> WritePriority.REGISTRATION;

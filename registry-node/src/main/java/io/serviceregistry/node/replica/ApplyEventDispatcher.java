@@ -1,8 +1,10 @@
 package io.serviceregistry.node.replica;
 
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.replication.ApplyListener;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -15,10 +17,12 @@ final class ApplyEventDispatcher implements ApplyListener {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyEventDispatcher.class);
 
     private final ChangeFeed feed;
+    private final TopicWaiters waiters;
     private final Executor logging;
     private volatile Runnable onLeadership = () -> {};
 
-    ApplyEventDispatcher(ChangeFeed feed, Executor logging) {
+    ApplyEventDispatcher(ChangeFeed feed, TopicWaiters waiters, Executor logging) {
+        this.waiters = waiters;
         this.feed = feed;
         this.logging = logging;
     }
@@ -34,8 +38,14 @@ final class ApplyEventDispatcher implements ApplyListener {
     }
 
     @Override
+    public void onTopics(List<ChangeTopic> topics) {
+        waiters.publish(topics);
+    }
+
+    @Override
     public void onRestore(CatalogView view) {
         feed.reset();
+        waiters.wakeAll();
     }
 
     @Override

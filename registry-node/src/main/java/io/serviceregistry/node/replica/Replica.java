@@ -59,6 +59,7 @@ public final class Replica {
                         remover,
                         new OverrideAndGrantExpirer(),
                         new AccessControlEnabler(settings.enforceAccess()),
+                        new KeyValueLimitsProposer(settings.keyValueLimits()),
                         new ConsistencyChecker(state.digests(), consensus, peers, clock),
                         new FeatureLevelRaiser(settings.supportedLevel(), consensus, peers, clock),
                         new BootstrapIdProposer(clock)),

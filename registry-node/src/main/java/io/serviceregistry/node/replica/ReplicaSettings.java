@@ -1,8 +1,10 @@
 package io.serviceregistry.node.replica;
 
+import io.serviceregistry.node.core.kv.KeyValueLimits;
 import io.serviceregistry.node.replication.write.WriteBatchConfig;
 import io.serviceregistry.node.watch.WatchLimits;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of one replica.
@@ -11,6 +13,7 @@ import java.time.Duration;
  * @param digestInterval the number of log entries between the state digests recorded for consistency checks
  * @param readIndexTimeout how long another node may take to confirm a read before the request is retried
  * @param enforceAccess true if the replica turns on the enforcement of access control when it is the leader
+ * @param keyValueLimits the limits that the replica proposes when it is the leader, or null if its key-value store is disabled
  */
 public record ReplicaSettings(
         String nodeId,
@@ -19,4 +22,5 @@ public record ReplicaSettings(
         WatchLimits watches,
         WriteBatchConfig writes,
         Duration readIndexTimeout,
-        boolean enforceAccess) {}
+        boolean enforceAccess,
+        @Nullable KeyValueLimits keyValueLimits) {}

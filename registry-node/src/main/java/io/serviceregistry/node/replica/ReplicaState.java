@@ -7,6 +7,7 @@ import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.replication.LogApplier;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.watch.WatchHub;
@@ -19,6 +20,7 @@ public final class ReplicaState {
     private final DigestHistory digests;
     private final LocalStateVerifier verifier;
     private final ChangeFeed feed;
+    private final TopicWaiters topicWaiters;
     private final WatchHub watches;
     private final InstanceChangeCounters counts = new InstanceChangeCounters();
     private final ApplyEventDispatcher dispatcher;
@@ -40,7 +42,8 @@ public final class ReplicaState {
         // These subscribers never block, and a hand-off would add to the latency of every watch event.
         feed.subscribe(watches, Runnable::run);
         feed.subscribe(counts, Runnable::run);
-        this.dispatcher = new ApplyEventDispatcher(feed, threads.completions());
+        this.topicWaiters = new TopicWaiters(threads.watchFanout());
+        this.dispatcher = new ApplyEventDispatcher(feed, topicWaiters, threads.completions());
         this.applier = new LogApplier(views, dispatcher, verifier, settings.supportedLevel());
     }
 
@@ -52,6 +55,11 @@ public final class ReplicaState {
     /** Returns the feed of all catalog changes. */
     public ChangeFeed feed() {
         return feed;
+    }
+
+    /** Returns the requests that wait for a change of a lock, session or key. */
+    public TopicWaiters topicWaiters() {
+        return topicWaiters;
     }
 
     /** Returns the publisher of the catalog views. */

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.replication;
 
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.List;
 
@@ -11,6 +12,9 @@ import java.util.List;
 public interface ApplyListener {
     /** Called with the catalog changes of applied commands, in log order. One call may cover many log entries. */
     void onChanges(List<ChangeSet> changes);
+
+    /** Called with the locks, sessions and keys that one log entry changed. */
+    default void onTopics(List<ChangeTopic> topics) {}
 
     /** Called after the state was restored from a local or received snapshot. The changes that led to that state are not reported. */
     void onRestore(CatalogView view);

@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.ReplicatedState;
 import io.serviceregistry.node.core.state.StateImage;
@@ -90,14 +91,21 @@ public final class LogApplier {
         }
         state.beginEntry(entry.header(term, logIndex));
         List<CommandResult> results = new ArrayList<>(entry.commands().size());
+        List<ChangeTopic> topics = new ArrayList<>(0);
         for (LoggedCommand command : entry.commands()) {
             RegistryState.ApplyResult applied = state.apply(command);
             results.add(applied.result());
+            if (!applied.topics().isEmpty()) {
+                topics.addAll(applied.topics());
+            }
             if (applied.changes() != null) {
                 unreported.add(applied.changes());
             }
         }
         StateImage image = publish();
+        if (!topics.isEmpty()) {
+            listener.onTopics(topics);
+        }
         if (proposer != null
                 || !more
                 || unreported.size() >= MAX_UNREPORTED

@@ -12,6 +12,8 @@ public final class NotProposedException extends RuntimeException {
         NOT_LEADER,
         /** The write queue for the command's priority is full. */
         OVERLOADED,
+        /** The writes to the key-value store exceed their rate limit. */
+        KEY_WRITE_RATE_LIMIT,
         /** The deadline of the command passed before it was proposed. */
         DEADLINE_PASSED,
         /** The node is shutting down. */

@@ -11,5 +11,7 @@ public enum WritePriority {
     /** Registrations and updates of instances. */
     REGISTRATION,
     /** Internal tasks of the nodes, mainly lease expiry. Ordered after every renewal that has already arrived. */
-    DUTY
+    DUTY,
+    /** Writes to the key-value store. Shed first and rate-limited, so that they never delay discovery. */
+    KEY_VALUE
 }

@@ -51,6 +51,7 @@ import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -158,12 +159,29 @@ class GoldenFormatTest {
         assertSnapshotOfLevel(6);
     }
 
+    @Test
+    void levels7And8MatchTheGoldenFiles() throws IOException {
+        for (int level : List.of(FeatureLevel.LOCKS, FeatureLevel.KEY_VALUE)) {
+            GoldenHexFile entries = entryFile("entry-level" + level + ".hex", lockOrKeyEntry(level));
+            assertThat(entries.text()).isEqualTo(entries.golden());
+            assertThat(LogEntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes())))
+                    .isEqualTo(lockOrKeyEntry(level));
+            assertSnapshotOfLevel(level);
+        }
+    }
+
     /** {@link #everyFieldOfTheSchemaIsInTheGoldenFiles} verifies that these entries set every field of the schema. */
     @Test
     void everyFieldOfEveryCommandReachesApply() {
         CommittedEntryReader committed = new CommittedEntryReader();
-        for (LogEntry proposed :
-                List.of(entry(), level2Entry(), entryWithGrants(), entryWithProbes(), bootstrapEntry())) {
+        for (LogEntry proposed : List.of(
+                entry(),
+                level2Entry(),
+                entryWithGrants(),
+                entryWithProbes(),
+                bootstrapEntry(),
+                lockOrKeyEntry(FeatureLevel.LOCKS),
+                lockOrKeyEntry(FeatureLevel.KEY_VALUE))) {
             byte[] logged = LogEntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))
@@ -189,6 +207,11 @@ class GoldenFormatTest {
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithGrants())), present);
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithProbes())), present);
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(bootstrapEntry())), present);
+        for (int level : List.of(FeatureLevel.LOCKS, FeatureLevel.KEY_VALUE)) {
+            addPresent(
+                    io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(lockOrKeyEntry(level))),
+                    present);
+        }
         for (int level = 2; level <= FeatureLevel.NEWEST; level++) {
             records(snapshotFile("snapshot-level" + level + ".hex", SampleStateImages.withEverything(level))
                             .goldenBytes())
@@ -207,6 +230,10 @@ class GoldenFormatTest {
         List<Message> variants = withUnknownFields(golden);
         variants.addAll(withUnknownFields(
                 io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithProbes()))));
+        for (int level : List.of(FeatureLevel.LOCKS, FeatureLevel.KEY_VALUE)) {
+            variants.addAll(withUnknownFields(
+                    io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(lockOrKeyEntry(level)))));
+        }
         assertThat(variants).hasSizeGreaterThan(40);
         for (Message variant : variants) {
             assertThatThrownBy(() -> LogEntryCodec.decode(ByteBuffer.wrap(variant.toByteArray())))
@@ -324,6 +351,13 @@ class GoldenFormatTest {
 
     private static LogEntry bootstrapEntry() {
         return new LogEntry(7, 86_400_000, List.of(LoggedCommand.internal(new FoundCluster(1_800_000_000_000_123L))));
+    }
+
+    private static LogEntry lockOrKeyEntry(int level) {
+        List<Command> commands =
+                level == FeatureLevel.LOCKS ? LockAndKeySamples.LOCK_COMMANDS : LockAndKeySamples.KEY_COMMANDS;
+        return new LogEntry(
+                7, 86_400_000, commands.stream().map(LoggedCommand::internal).toList());
     }
 
     private static StateImage level2Image() {

@@ -31,12 +31,15 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
+import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.LockAndKeySamples;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -154,6 +157,13 @@ public final class SampleStateImages {
                     new Instance(probed(), 39, 2, 3, 4, 86_300_000, ChangeReason.UPDATED, 0, Instance.NOT_EXPIRED));
             contents.leases.put(39L, new Lease(39, probed().key(), 15_000, 86_410_000, 0));
         }
+        if (featureLevel >= FeatureLevel.LOCKS) {
+            contents.locks = LockAndKeySamples.locks();
+            contents.leases.put(LockAndKeySamples.SESSION_LEASE.id(), LockAndKeySamples.SESSION_LEASE);
+        }
+        if (featureLevel >= FeatureLevel.KEY_VALUE) {
+            contents.keys = LockAndKeySamples.keys();
+        }
         contents.comparison = new DigestComparison(
                 4_700,
                 List.of(
@@ -244,6 +254,10 @@ public final class SampleStateImages {
         outcomes.add(new CommandOutcome.Renewed(List.of(14L, 16L), List.of(9L), List.of(3L, 4L)));
         for (RejectionReason reason : RejectionReason.values()) {
             if ((featureLevel < FeatureLevel.WIDE_OVERRIDES && SINCE_WIDE_OVERRIDES.contains(reason))
+                    || (featureLevel < FeatureLevel.KEY_VALUE
+                            && reason.number() >= RejectionReason.CONDITION_FAILED.number())
+                    || (featureLevel < FeatureLevel.LOCKS
+                            && reason.number() >= RejectionReason.SESSION_NOT_FOUND.number())
                     || (featureLevel < FeatureLevel.PROBES
                             && reason.number() >= RejectionReason.CHECK_NOT_FOUND.number())
                     || (featureLevel < FeatureLevel.ACCESS_CONTROL
@@ -267,6 +281,8 @@ public final class SampleStateImages {
         private final TreeMap<CompletedRequest.Key, CompletedRequest> requests = new TreeMap<>();
         private final TreeMap<Long, ReplacedLease> replacedLeases = new TreeMap<>();
         private DigestComparison comparison = DigestComparison.NONE;
+        private LockImage locks = LockImage.EMPTY;
+        private KeyValueImage keys = KeyValueImage.EMPTY;
         private AccessPolicy access = AccessPolicy.INITIAL;
         private TreePMap<Long, ChangeHistoryRecord> history = TreePMap.empty();
 
@@ -305,6 +321,8 @@ public final class SampleStateImages {
                     comparison,
                     access,
                     history,
+                    locks,
+                    keys,
                     0);
             return new RegistryState(contents).image();
         }

@@ -7,6 +7,8 @@ import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.kv.KeyValueImage;
+import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import io.serviceregistry.proto.log.v1.SnapshotRecord.RecordCase;
@@ -68,6 +70,8 @@ class StateImageCodecTest {
                     image.comparison(),
                     image.access(),
                     image.history(),
+                    LockImage.EMPTY,
+                    KeyValueImage.EMPTY,
                     image.digest());
             assertThat(bytes(other)).as("seed %s", seed).isEqualTo(bytes(image));
         }

@@ -24,6 +24,8 @@ final class AlteredImages {
                 image.comparison(),
                 image.access(),
                 image.history(),
+                image.locks(),
+                image.keys(),
                 image.digest());
     }
 
@@ -102,6 +104,8 @@ final class AlteredImages {
                 image.comparison(),
                 image.access(),
                 image.history(),
+                image.locks(),
+                image.keys(),
                 image.digest());
     }
 }

@@ -103,7 +103,14 @@ final class SimNode implements SimWorld.Process, VirtualTimeline, Clock {
         ReplicaThreads threads =
                 new ReplicaThreads(new ManualScheduler(this), completions, loops, Runnable::run, Runnable::run);
         ReplicaSettings settings = new ReplicaSettings(
-                id, FeatureLevel.NEWEST, COMPARE_EVERY, WATCHES, cluster.writeConfig(), READ_INDEX_TIMEOUT, false);
+                id,
+                FeatureLevel.NEWEST,
+                COMPARE_EVERY,
+                WATCHES,
+                cluster.writeConfig(),
+                READ_INDEX_TIMEOUT,
+                false,
+                null);
         ReplicaState state =
                 new ReplicaState(settings, threads, found -> cluster.checker().onDivergenceChange(this, found));
         replicaState = state;

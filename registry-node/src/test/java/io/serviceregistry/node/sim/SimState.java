@@ -67,7 +67,9 @@ final class SimState implements ReplicatedState {
             }
         }
         return new ApplyResult(
-                hooks.result(logged.command(), all.get(0).result()), changed.isEmpty() ? null : changed.get(0));
+                hooks.result(logged.command(), all.get(0).result()),
+                changed.isEmpty() ? null : changed.get(0),
+                all.get(0).topics());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.testkit;
 
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.kv.ByteValue;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * Generates the variants of a value that differ from it in exactly one field, at any depth. It uses reflection over records, lists and
@@ -58,6 +60,10 @@ public final class SingleFieldVariants {
             found.accept(path, !truth);
         } else if (value instanceof String text) {
             found.accept(path, text + '\0');
+        } else if (value instanceof ByteValue bytes) {
+            found.accept(path, ByteValue.wrap(Arrays.copyOf(bytes.array(), bytes.size() + 1)));
+        } else if (value instanceof TreePSet<?> set) {
+            found.accept(path, set.isEmpty() ? set : TreePSet.empty());
         } else if (value instanceof Enum<?> constant) {
             Object[] all = constant.getDeclaringClass().getEnumConstants();
             found.accept(path, all[(constant.ordinal() + 1) % all.length]);

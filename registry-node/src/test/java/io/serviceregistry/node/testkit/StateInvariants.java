@@ -18,8 +18,14 @@ import io.serviceregistry.node.core.cluster.state.NodeDigestStatus;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
+import io.serviceregistry.node.core.kv.KeyValue;
+import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
+import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockImage;
+import io.serviceregistry.node.core.lock.LockSession;
+import io.serviceregistry.node.core.lock.SessionName;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.Map;
@@ -40,6 +46,8 @@ public final class StateInvariants {
         StateInvariants invariants = new StateInvariants(image);
         invariants.checkServices();
         invariants.checkLeases();
+        invariants.checkLocks();
+        invariants.checkKeyValues();
         invariants.checkOverrides();
         invariants.checkSelfPreservation();
         invariants.checkRequests();
@@ -111,7 +119,9 @@ public final class StateInvariants {
     private void checkLeases() {
         checkKeys(image.leases(), Lease::id);
         checkKeys(image.replacedLeases(), ReplacedLease::id);
-        assertThat(image.leases()).as("one lease for each instance").hasSize(image.instances());
+        assertThat(image.leases())
+                .as("one lease for each instance and session")
+                .hasSize(image.instances() + image.locks().sessions().size());
         for (Lease lease : image.leases().values()) {
             assertThat(lease.id()).isBetween(1L, image.scalars().nextLeaseId() - 1);
             if (lease.ttlMillis() == InstanceSpec.NO_TTL) {
@@ -123,6 +133,36 @@ public final class StateInvariants {
         for (ReplacedLease replaced : image.replacedLeases().values()) {
             assertThat(replaced.id()).isBetween(1L, image.scalars().nextLeaseId() - 1);
             assertThat(image.leases()).as("replaced leases are not alive").doesNotContainKey(replaced.id());
+        }
+    }
+
+    private void checkLocks() {
+        LockImage locks = image.locks();
+        checkKeys(locks.sessions(), LockSession::id);
+        checkKeys(locks.claims(), LockClaim::position);
+        locks.sessions()
+                .forEach((id, session) -> assertThat(
+                                require(image.leases().get(id), session).owner())
+                        .isEqualTo(new SessionName(session.spec().name())));
+        for (LockClaim claim : locks.claims().values()) {
+            assertThat(locks.findSession(claim.lock().namespace(), claim.sessionId()))
+                    .isPresent();
+            assertThat(claim.isGranted())
+                    .as("only the first claim of a lock holds it: %s", claim)
+                    .isEqualTo(locks.findHolder(claim.lock()).orElseThrow().equals(claim));
+            assertThat(claim.token()).isLessThanOrEqualTo(locks.revision());
+        }
+    }
+
+    private void checkKeyValues() {
+        KeyValueImage keys = image.keys();
+        checkKeys(keys.entries(), KeyValue::key);
+        for (KeyValue entry : keys.entries().values()) {
+            assertThat(keys.tombstones().get(entry.key())).isNull();
+            assertThat(entry.modifiedRevision()).isBetween(entry.createdRevision(), keys.revision());
+            assertThat(entry.sessionId() == 0 || image.locks().sessions().containsKey(entry.sessionId()))
+                    .as("the session of %s exists", entry)
+                    .isTrue();
         }
     }
 

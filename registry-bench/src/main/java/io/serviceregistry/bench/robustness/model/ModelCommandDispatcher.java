@@ -27,6 +27,8 @@ record ModelCommandDispatcher(
                         command.getDeregister().getKey(),
                         command.getDeregister().getLeaseId());
             case EXPIRE -> leases.expire(command.getExpire());
+            case OPEN_SESSION, CLOSE_SESSION, ACQUIRE_LOCK, RELEASE_LOCK, KEY_TRANSACTION, SET_KEY_VALUE_LIMITS ->
+                throw new IllegalArgumentException("the model does not cover " + command.getCommandCase());
             case BEGIN_TERM -> {
                 if (command.getBeginTerm().getProposerTerm() == state.term) {
                     state.startedTerm = state.term;

@@ -15,11 +15,15 @@ import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.lock.SessionCommand;
+import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.replication.write.CommandSubmitter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +64,7 @@ public final class ApiCommandSubmitter {
         if (request != null) {
             InstanceValidator.request("request_id", request);
         }
-        AdmittedRequest ticket = admission.admit(caller, action, Objects.requireNonNull(command.requiredPermission()));
+        AdmittedRequest ticket = admission.admit(caller, action, needs(command));
         int level = views.current().image().featureLevel();
         if (command.requiredLevel() > level) {
             // Checked before the command is logged, because a member that runs an older version would halt on it.
@@ -79,6 +83,19 @@ public final class ApiCommandSubmitter {
                 .track(
                         failIfRejected(result),
                         done -> OptionalLong.of(done.position().revision()));
+    }
+
+    private static RequiredPermission[] needs(Command command) {
+        List<RequiredPermission> needs = new ArrayList<>(command.additionalPermissions());
+        needs.add(0, Objects.requireNonNull(command.requiredPermission()));
+        return needs.toArray(RequiredPermission[]::new);
+    }
+
+    /** Only apply knows the name of a session, so its permission is the likely cause if apply rejects an admitted command. */
+    private static String describeNeeds(Command command) {
+        return command instanceof SessionCommand user && !user.sessionIds().isEmpty()
+                ? "LOCK on the name of session " + user.sessionIds().get(0)
+                : String.valueOf(command.requiredPermission());
     }
 
     int pending() {
@@ -119,8 +136,7 @@ public final class ApiCommandSubmitter {
             }
             throw rejected.reason() == RejectionReason.UNAUTHENTICATED
                     ? AuthorizationException.invalidToken(ticket.identity())
-                    : AuthorizationException.missingPermission(
-                            ticket.identity(), String.valueOf(command.requiredPermission()));
+                    : AuthorizationException.missingPermission(ticket.identity(), describeNeeds(command));
         });
     }
 

@@ -15,6 +15,11 @@ import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.kv.KeyTransaction;
+import io.serviceregistry.node.core.lock.AcquireLock;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.NoQuorumException;
@@ -26,6 +31,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the audit log entry of one change as soon as its outcome is known. */
@@ -67,7 +73,7 @@ record AuditRecorder(
         }
     }
 
-    /** Returns a short description of a command for the audit log. Omits token hashes and metadata, which may contain secrets. */
+    /** Returns a short description of a command for the audit log. Omits token hashes, metadata and values, which may contain secrets. */
     static String describe(Command command) {
         if (command instanceof RegisterInstance register) {
             return "register " + register.spec().key();
@@ -101,6 +107,24 @@ record AuditRecorder(
         }
         if (command instanceof SetClosed mode) {
             return mode.enforced() ? "close the registry" : "open the registry";
+        }
+        if (command instanceof OpenSession open) {
+            return "open session " + open.spec().name();
+        }
+        if (command instanceof CloseSession close) {
+            return "close session " + close.sessionId() + " in " + close.namespace();
+        }
+        if (command instanceof AcquireLock acquire) {
+            return "acquire lock " + acquire.lock() + " for session " + acquire.sessionId();
+        }
+        if (command instanceof ReleaseLock release) {
+            return "release lock " + release.lock() + " of session " + release.sessionId();
+        }
+        if (command instanceof KeyTransaction transaction) {
+            return transaction.operations().stream()
+                    .filter(operation -> !operation.type().isCondition())
+                    .map(operation -> operation.type() + " " + operation.key())
+                    .collect(Collectors.joining(", ", "write keys in " + transaction.namespace() + ": ", ""));
         }
         return command.getClass().getSimpleName();
     }

@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.operation;
 
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -51,6 +52,12 @@ record PageTokenCodec(String list, String parameterNames) {
     /** Returns the token codec for listing the status overrides of one namespace, or of all if it is empty. */
     static PageTokenCodec ofOverrides(String clusterId, String namespace) {
         return new PageTokenCodec(String.join("\n", "overrides", clusterId, namespace), "namespace");
+    }
+
+    /** Returns the token codec for listing the sessions, locks or keys with a prefix. */
+    static PageTokenCodec ofPrefix(String kind, String clusterId, QualifiedName prefix) {
+        return new PageTokenCodec(
+                String.join("\n", kind, clusterId, prefix.namespace(), prefix.name()), "namespace and prefix");
     }
 
     /** Returns the token codec for listing grants. */

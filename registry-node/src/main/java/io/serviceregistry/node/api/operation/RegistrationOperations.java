@@ -21,8 +21,6 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RequestId;
-import io.serviceregistry.node.core.permission.AccessScope;
-import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.replication.WritePriority;
 import java.util.Arrays;
@@ -103,8 +101,7 @@ public final class RegistrationOperations {
     /** Renews 1..{@link #MAX_RENEWALS} distinct leases. The array is neither modified nor retained. */
     public CompletableFuture<Renewed> renew(ApiCaller caller, long[] leaseIds) {
         long[] sorted = sortedDistinct(leaseIds);
-        AdmittedRequest ticket = admission.admit(
-                caller, ApiRequestKind.RENEW, RequiredPermission.of(AccessVerb.REGISTER, AccessScope.ANY_SERVICE));
+        AdmittedRequest ticket = admission.admit(caller, ApiRequestKind.RENEW, RequiredPermission.RENEW_ANY);
         return renewals.renew(ticket, sorted);
     }
 
@@ -187,14 +184,14 @@ public final class RegistrationOperations {
         return sorted;
     }
 
-    private static Updated updated(CommandResult result) {
+    static Updated updated(CommandResult result) {
         if (result.outcome() instanceof CommandOutcome.Updated updated) {
             return new Updated(result.position(), updated.modifiedRevision());
         }
         throw unexpected(result);
     }
 
-    private static long leaseId(CommandResult result) {
+    static long leaseId(CommandResult result) {
         if (result.outcome() instanceof CommandOutcome.Registered registered) {
             return registered.leaseId();
         }

@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations.Renewed;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.RejectionReason;
@@ -39,6 +40,8 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
     private static final RequiredPermission REGISTER_ANY =
             RequiredPermission.of(AccessVerb.REGISTER, AccessScope.EVERYTHING);
 
+    private static final RequiredPermission LOCK_ANY = RequiredPermission.of(AccessVerb.LOCK, AccessScope.EVERYTHING);
+
     /** Renews leases, given in ascending order. Fails with {@link AuthorizationException} if the caller may renew none of them. */
     CompletableFuture<Renewed> renew(AdmittedRequest ticket, long[] leaseIds) {
         CatalogView view = admission.view();
@@ -71,7 +74,11 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
             if (denied.size() == leaseIds.length) {
                 // The error omits the service name, because lease ids can be guessed.
                 throw AuthorizationException.missingPermission(
-                        ticket.identity(), AccessVerb.REGISTER + " on the service of lease " + leaseIds[0]);
+                        ticket.identity(),
+                        AccessVerb.REGISTER + " on the service of lease " + leaseIds[0]
+                                + (view.image().locks().sessions().containsKey(leaseIds[0])
+                                        ? ", or LOCK on the name of its session"
+                                        : ""));
             }
             long[] allowed = Arrays.stream(leaseIds)
                     .filter(leaseId -> Collections.binarySearch(denied, leaseId) < 0)
@@ -82,8 +89,9 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
 
     /** Returns the leases that the caller may not renew. Unknown leases are not included: the state machine reports their outcome. */
     private static List<Long> denied(AuthorizedReadView from, AdmittedRequest ticket, long[] leaseIds) {
-        if ((ticket.tracksPermissions(from.view()) ? from.permissions().withoutAnonymous() : from.permissions())
-                .allows(REGISTER_ANY)) {
+        Permissions own =
+                ticket.tracksPermissions(from.view()) ? from.permissions().withoutAnonymous() : from.permissions();
+        if (own.allows(REGISTER_ANY) && (from.view().image().locks().sessions().isEmpty() || own.allows(LOCK_ANY))) {
             return List.of();
         }
         Map<RequiredPermission, Boolean> allowedByNeed = new HashMap<>();

@@ -17,6 +17,10 @@ public enum ApiRequestKind {
     RENEW(true, CallerRateLimiter.Kind.RENEWALS),
     /** Sets or clears a status override, or ends self-preservation of a service. */
     OVERRULE(true, CallerRateLimiter.Kind.WRITES),
+    /** Opens or closes a session, or acquires or releases a lock. */
+    LOCK(true, CallerRateLimiter.Kind.WRITES),
+    /** Writes to the key-value store. */
+    WRITE_KEYS(true, CallerRateLimiter.Kind.WRITES),
     /** Changes permissions. */
     GRANT(true, CallerRateLimiter.Kind.WRITES),
     /** Downloads a backup of the whole state. */

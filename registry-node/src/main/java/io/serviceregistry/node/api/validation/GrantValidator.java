@@ -57,7 +57,10 @@ public final class GrantValidator {
                 requested.namespace().isEmpty()
                         ? InstanceValidator.DEFAULT_NAMESPACE
                         : names(path + ".namespace", requested.namespace()),
-                names(path + ".service", requested.service()));
+                requested.verbs().stream().allMatch(AccessVerb::appliesToLocksOrKeys)
+                                && !requested.verbs().isEmpty()
+                        ? lockOrKeyNames(path + ".service", requested.service())
+                        : names(path + ".service", requested.service()));
         if (rule.verbs().isEmpty()) {
             throw FieldValidationException.describing(path + ".verbs", "none", "at least one");
         }
@@ -66,6 +69,14 @@ public final class GrantValidator {
             throw new FieldValidationException(path + ".verbs", "ADMIN", "ADMIN with namespace * and service * alone");
         }
         return rule;
+    }
+
+    private static String lockOrKeyNames(String field, String pattern) {
+        int wildcard = LockAndKeyValidator.text(field, pattern).indexOf('*');
+        if (pattern.isEmpty() || (wildcard >= 0 && wildcard != pattern.length() - 1)) {
+            throw new FieldValidationException(field, pattern, "a lock name or key, or a prefix followed by *");
+        }
+        return pattern;
     }
 
     private static String names(String field, String pattern) {

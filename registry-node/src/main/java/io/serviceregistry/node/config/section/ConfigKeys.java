@@ -60,6 +60,12 @@ public final class ConfigKeys {
         keys.put("watch.history-changes", "100000");
         keys.put("watch.history-size", "64MB");
         keys.put("watch.max-watches", "10000");
+        keys.put("kv.enabled", "false");
+        keys.put("kv.max-size", "32MB");
+        keys.put("kv.max-keys", "50000");
+        keys.put("kv.max-value-size", "128KB");
+        keys.put("kv.max-writes-per-second", "200");
+        keys.put("kv.max-write-size-per-second", "256KB");
         keys.put("limits.max-instances-per-service", "100000");
         keys.put("limits.max-instances", "1000000");
         keys.put("limits.lane-commands", "20000");

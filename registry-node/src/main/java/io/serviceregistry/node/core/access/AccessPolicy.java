@@ -16,8 +16,12 @@ import org.pcollections.TreePMap;
 public record AccessPolicy(boolean enforced, long revision, TreePMap<String, Grant> grants) {
     public static final AccessPolicy INITIAL = new AccessPolicy(false, 0, TreePMap.empty());
 
-    private static final Grant OPERATOR_GRANT =
-            new Grant(CallerIdentity.OPERATOR_PREFIX, List.of(AccessRule.EVERYTHING), "", Grant.NEVER, "");
+    private static final Grant OPERATOR_GRANT = new Grant(
+            CallerIdentity.OPERATOR_PREFIX,
+            List.of(AccessRule.EVERYTHING, AccessRule.ALL_LOCKS_AND_KEYS),
+            "",
+            Grant.NEVER,
+            "");
 
     /** Returns a policy with the same grants and with access control enforced. */
     public AccessPolicy asEnforced() {

@@ -28,12 +28,17 @@ public record Permissions(boolean unenforced, List<Grant> grants) {
         }
         for (Grant grant : grants) {
             for (AccessRule rule : grant.rules()) {
-                if (rule.allows(verb, required.scope())) {
+                if (rule.allows(verb, required.scope())
+                        || (rule.verbs().contains(AccessVerb.LOCK) && required.equals(RequiredPermission.RENEW_ANY))) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    public boolean allowsAll(List<RequiredPermission> required) {
+        return required.isEmpty() || required.stream().allMatch(this::allows);
     }
 
     /** Returns true if listings and watches may show the service to this caller. */

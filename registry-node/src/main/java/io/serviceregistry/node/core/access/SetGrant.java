@@ -4,6 +4,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.permission.AccessRule;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,11 @@ public record SetGrant(
 
     @Override
     public int requiredLevel() {
-        return FeatureLevel.ACCESS_CONTROL;
+        return rules.stream()
+                .flatMap(rule -> rule.verbs().stream())
+                .mapToInt(AccessVerb::requiredLevel)
+                .max()
+                .orElse(FeatureLevel.ACCESS_CONTROL);
     }
 
     @Override

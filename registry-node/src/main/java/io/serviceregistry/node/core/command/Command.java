@@ -3,6 +3,7 @@ package io.serviceregistry.node.core.command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,11 @@ public interface Command extends Fingerprint.Part {
     /** Returns the permission that the caller needs, or null for a command that only nodes issue. */
     default @Nullable RequiredPermission requiredPermission() {
         return null;
+    }
+
+    /** Returns the permissions that the caller needs in addition to {@link #requiredPermission}. */
+    default List<RequiredPermission> additionalPermissions() {
+        return List.of();
     }
 
     /**

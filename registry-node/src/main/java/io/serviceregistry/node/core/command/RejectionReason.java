@@ -39,7 +39,27 @@ public enum RejectionReason {
     /** The health check does not exist, or its probe is no longer the one that was run. */
     CHECK_NOT_FOUND(38),
     /** A probe's endpoint does not exist, or a header has the redaction placeholder and there is no stored value to substitute. */
-    PROBE_REFUSED(39);
+    PROBE_REFUSED(39),
+    /** The session was closed, has expired, or belongs to another namespace. The detail is its id. */
+    SESSION_NOT_FOUND(40),
+    /** The cluster has reached its maximum number of sessions. The detail is the limit. */
+    TOO_MANY_SESSIONS(41),
+    /** The lock has reached its maximum number of waiters. The detail is the limit. */
+    TOO_MANY_LOCK_WAITERS(42),
+    /** The cluster has reached its maximum number of held and awaited locks. The detail is the limit. */
+    TOO_MANY_LOCKS(43),
+    /** The session has reached its maximum number of locks, or of keys. The detail is the limit. */
+    SESSION_FULL(44),
+    /** The session neither holds the lock nor waits for it. */
+    LOCK_NOT_HELD(45),
+    /** A condition of a key-value transaction does not hold. The detail is its zero-based index. */
+    CONDITION_FAILED(46),
+    /** The key-value store has reached its maximum size in bytes. The detail is the limit. */
+    KV_STORE_FULL(47),
+    /** The key-value store has reached its maximum number of keys. The detail is the limit. */
+    TOO_MANY_KEYS(48),
+    /** A value exceeds the maximum size in bytes. The detail is the limit. */
+    VALUE_TOO_LARGE(49);
 
     private final int number;
 

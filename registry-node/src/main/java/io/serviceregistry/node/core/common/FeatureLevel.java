@@ -30,8 +30,14 @@ public final class FeatureLevel {
     /** The feature level from which a cluster has a bootstrap id, and allocates lease ids starting from it. */
     public static final int BOOTSTRAP_ID = 6;
 
+    /** The feature level that adds sessions, locks and the permission to use them. */
+    public static final int LOCKS = 7;
+
+    /** The feature level that adds the key-value store and the permissions to use it. */
+    public static final int KEY_VALUE = 8;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
-    public static final int NEWEST = CONDITIONAL_REGISTRATION;
+    public static final int NEWEST = KEY_VALUE;
 
     private FeatureLevel() {}
 }

@@ -4,12 +4,17 @@ import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** An access rule that allows verbs on services. Namespace and service are each an exact name, or a prefix followed by {@code *}. */
+/** An access rule that allows verbs on services, locks or keys. Namespace and service are each an exact name, or a prefix followed by {@code *}. */
 public record AccessRule(List<AccessVerb> verbs, String namespace, String service) implements Fingerprint.Part {
     /** The wildcard that matches all names. */
     public static final String ALL = "*";
 
-    public static final AccessRule EVERYTHING = new AccessRule(List.of(AccessVerb.values()), ALL, ALL);
+    /** Allows every operation on the catalog and the cluster. */
+    public static final AccessRule EVERYTHING = new AccessRule(
+            List.of(AccessVerb.DISCOVER, AccessVerb.REGISTER, AccessVerb.OPERATE, AccessVerb.ADMIN), ALL, ALL);
+
+    public static final AccessRule ALL_LOCKS_AND_KEYS =
+            new AccessRule(List.of(AccessVerb.LOCK, AccessVerb.KV_READ, AccessVerb.KV_WRITE), ALL, ALL);
 
     public AccessRule {
         verbs = verbs.stream().distinct().sorted().toList();

@@ -1,17 +1,27 @@
 package io.serviceregistry.node.core.permission;
 
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 
-/** The services that a request accesses. Namespace and service are each one name, all names, or any name that the caller may access. */
+/** The services, locks or keys that a request accesses. Namespace and service are each one name, all names, or any name that the caller may access. */
 public record AccessScope(String namespace, String service) {
     /** Placeholder that every rule matches, used by listings, which filter their results by permission. Real names never contain it. */
-    static final String ANY_PERMITTED = "?";
+    static final String ANY_PERMITTED = "\0";
 
     public static final AccessScope EVERYTHING = new AccessScope(AccessRule.ALL, AccessRule.ALL);
     public static final AccessScope ANY_SERVICE = new AccessScope(ANY_PERMITTED, ANY_PERMITTED);
 
     public static AccessScope of(ServiceKey service) {
         return new AccessScope(service.namespace(), service.service());
+    }
+
+    public static AccessScope ofName(QualifiedName name) {
+        return new AccessScope(name.namespace(), name.name());
+    }
+
+    /** Returns the scope of all names with a prefix. Only a rule whose wildcard covers the whole prefix matches it. */
+    public static AccessScope ofPrefix(QualifiedName prefix) {
+        return new AccessScope(prefix.namespace(), prefix.name() + AccessRule.ALL);
     }
 
     public static AccessScope anyServiceIn(String namespace) {

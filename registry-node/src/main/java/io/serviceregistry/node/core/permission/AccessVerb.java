@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.permission;
 
+import io.serviceregistry.node.core.common.FeatureLevel;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -8,7 +9,10 @@ public enum AccessVerb {
     DISCOVER(1),
     REGISTER(2),
     OPERATE(3),
-    ADMIN(4);
+    ADMIN(4),
+    LOCK(5),
+    KV_READ(6),
+    KV_WRITE(7);
 
     private final int number;
 
@@ -19,6 +23,20 @@ public enum AccessVerb {
     /** Returns the verb's number in the protobuf schemas. */
     public int number() {
         return number;
+    }
+
+    /** Returns the feature level from which a grant may contain this verb. */
+    public int requiredLevel() {
+        return switch (this) {
+            case DISCOVER, REGISTER, OPERATE, ADMIN -> FeatureLevel.ACCESS_CONTROL;
+            case LOCK -> FeatureLevel.LOCKS;
+            case KV_READ, KV_WRITE -> FeatureLevel.KEY_VALUE;
+        };
+    }
+
+    /** Returns true if rules with this verb match the names of locks or keys instead of services. */
+    public boolean appliesToLocksOrKeys() {
+        return requiredLevel() >= FeatureLevel.LOCKS;
     }
 
     /** Returns the verb with the given protobuf number, or empty if there is none. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.permission;
 
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record RequiredPermission(@Nullable AccessVerb verb, AccessScope scope, boolean alwaysEnforced) {
     public static final RequiredPermission ANY_GRANT = new RequiredPermission(null, AccessScope.ANY_SERVICE, false);
+
+    /** The permission to call the renewal API. The verb LOCK satisfies it too, because a session is a lease. */
+    public static final RequiredPermission RENEW_ANY = of(AccessVerb.REGISTER, AccessScope.ANY_SERVICE);
 
     /**
      * The permission to read and change grants. It is always enforced; otherwise any caller could create a token for later use, or lock out
@@ -27,8 +31,16 @@ public record RequiredPermission(@Nullable AccessVerb verb, AccessScope scope, b
         return of(verb, AccessScope.of(service));
     }
 
+    public static RequiredPermission onName(AccessVerb verb, QualifiedName name) {
+        return of(verb, AccessScope.ofName(name));
+    }
+
     @Override
     public String toString() {
+        if (verb != null && verb.appliesToLocksOrKeys()) {
+            return verb + " on "
+                    + (scope.service().equals(AccessScope.ANY_PERMITTED) ? "any name in " + scope.namespace() : scope);
+        }
         return verb == null ? "a grant" : verb + " on " + scope;
     }
 }

@@ -17,7 +17,10 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.kv.KeyLockDelay;
+import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lock.LockImage;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -90,8 +93,34 @@ public final class BackupRestorer {
                         backup.access().revision(),
                         mapped(backup.access().grants(), this::restored)),
                 backup.history(),
+                restored(backup.locks()),
+                restored(backup.keys()),
                 0);
-        return new RegistryState(image).image();
+        RegistryState state = new RegistryState(image);
+        // The old cluster may have passed any lock to another session after the backup, so no holder in the backup can
+        // be trusted.
+        state.closeAllSessions();
+        return state.image();
+    }
+
+    private static LockImage restored(LockImage locks) {
+        return new LockImage(bumped(locks.revision()), locks.sessions(), locks.claims());
+    }
+
+    /** Marks all earlier revisions as compacted, so that every watch reads its keys again. */
+    private static KeyValueImage restored(KeyValueImage keys) {
+        long revision = bumped(keys.scalars().writtenRevision());
+        return KeyValueImage.of(
+                new KeyValueImage.Scalars(revision, revision, keys.scalars().limits()),
+                keys.entries(),
+                TreePMap.empty(),
+                TreePMap.empty(),
+                mapped(keys.lockDelays(), delay -> new KeyLockDelay(delay.key(), shifted(delay.untilMillis()))));
+    }
+
+    /** An unused counter stays 0. It starts above the new cluster's bootstrap id, which is higher than that of the old one. */
+    private static long bumped(long revision) {
+        return revision == 0 ? 0 : Math.addExact(revision, COUNTER_BUMP);
     }
 
     private Service restored(Service service) {

@@ -8,11 +8,14 @@ import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.Change;
+import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.IdempotencyTable;
 import io.serviceregistry.node.core.kernel.StateMachineKernel;
+import io.serviceregistry.node.core.kv.state.KeyValueDomain;
 import io.serviceregistry.node.core.lease.state.LeaseDomain;
 import io.serviceregistry.node.core.lease.state.LeaseTable;
+import io.serviceregistry.node.core.lock.state.LockDomain;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +34,12 @@ public final class RegistryState implements ReplicatedState {
     private final CatalogDomain catalog;
     private final AccessDomain access;
     private final ClusterDomain cluster;
+    private final LockDomain locks;
+    private final KeyValueDomain keys;
     private final StateMachineKernel kernel;
+
+    /** The topics of the current command. */
+    private final List<ChangeTopic> topics = new ArrayList<>();
 
     /** Creates a state machine that continues from the given state image. */
     public RegistryState(StateImage image) {
@@ -59,7 +67,11 @@ public final class RegistryState implements ReplicatedState {
                 image.preserved(),
                 image.history());
         cluster = new ClusterDomain(context, leases, image.comparison());
-        kernel = new StateMachineKernel(context, requests, access, leases, catalog, access, cluster);
+        locks = new LockDomain(context, leases, image.locks(), topics::add);
+        keys = new KeyValueDomain(context, locks, table::bootstrapId, image.keys(), topics::add);
+        StateMachineKernel.Authorizer authorizer =
+                logged -> access.authorize(logged, locks.sessionPermissions(logged.command()));
+        kernel = new StateMachineKernel(context, requests, authorizer, leases, catalog, access, cluster, locks, keys);
     }
 
     @Override
@@ -75,9 +87,12 @@ public final class RegistryState implements ReplicatedState {
     @Override
     public ApplyResult apply(LoggedCommand command) {
         List<Change> changes = new ArrayList<>(0);
+        topics.clear();
         CommandResult result = kernel.apply(command, changes);
         return new ApplyResult(
-                result, changes.isEmpty() ? null : new ChangeSet(context.revision(), context.timeMillis(), changes));
+                result,
+                changes.isEmpty() ? null : new ChangeSet(context.revision(), context.timeMillis(), changes),
+                topics.isEmpty() ? List.of() : List.copyOf(topics));
     }
 
     /**
@@ -112,7 +127,13 @@ public final class RegistryState implements ReplicatedState {
                 cluster.comparison(),
                 access.policy(),
                 catalog.history(),
+                locks.image(),
+                keys.image(),
                 digest());
+    }
+
+    void closeAllSessions() {
+        locks.closeAllSessions();
     }
 
     /** Returns the state digest. */
@@ -123,8 +144,9 @@ public final class RegistryState implements ReplicatedState {
     /**
      * The result of applying a command, and the changes that it made.
      *
-     * @param changes null if the command changed nothing, and for a deduplicated retry
+     * @param changes null if the command changed neither the catalog nor the grants, and for a deduplicated retry
+     * @param topics the locks, sessions and keys that the command changed
      */
     public record ApplyResult(
-            CommandResult result, @Nullable ChangeSet changes) {}
+            CommandResult result, @Nullable ChangeSet changes, List<ChangeTopic> topics) {}
 }

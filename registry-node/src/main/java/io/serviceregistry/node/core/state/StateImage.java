@@ -14,8 +14,10 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
+import io.serviceregistry.node.core.lock.LockImage;
 import org.pcollections.TreePMap;
 
 /**
@@ -39,6 +41,8 @@ public record StateImage(
         DigestComparison comparison,
         AccessPolicy access,
         TreePMap<Long, ChangeHistoryRecord> history,
+        LockImage locks,
+        KeyValueImage keys,
         long digest) {
     /**
      * The single-valued fields of the replicated state.
@@ -80,6 +84,8 @@ public record StateImage(
                 DigestComparison.NONE,
                 AccessPolicy.INITIAL,
                 TreePMap.empty(),
+                LockImage.EMPTY,
+                KeyValueImage.EMPTY,
                 0);
     }
 

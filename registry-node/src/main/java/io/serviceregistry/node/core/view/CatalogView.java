@@ -6,7 +6,9 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
+import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.state.StateImage;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -92,7 +94,7 @@ public record CatalogView(StateImage image) {
     }
 
     /**
-     * Returns this view without leases, request outcomes and history. Writes constantly replace these, so a long-lived view should not
+     * Returns this view without leases, request outcomes, history, locks and keys. Writes constantly replace these, so a long-lived view should not
      * retain them.
      */
     public CatalogView catalogOnly() {
@@ -110,6 +112,8 @@ public record CatalogView(StateImage image) {
                 image.comparison(),
                 image.access(),
                 TreePMap.empty(),
+                LockImage.EMPTY,
+                KeyValueImage.EMPTY,
                 image.digest()));
     }
 

@@ -7,6 +7,7 @@ import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.error.KeyValueDisabledException;
 import io.serviceregistry.node.api.error.NoSuchMemberException;
 import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.NotServingException;
@@ -160,6 +161,9 @@ public final class ApiErrors {
         if (cause instanceof IndeterminateOutcomeException) {
             return ErrorReason.ERROR_REASON_INDETERMINATE;
         }
+        if (cause instanceof KeyValueDisabledException) {
+            return ErrorReason.ERROR_REASON_KV_DISABLED;
+        }
         if (cause instanceof NoQuorumException) {
             return ErrorReason.ERROR_REASON_NO_QUORUM;
         }
@@ -209,6 +213,11 @@ public final class ApiErrors {
                         ErrorReason.ERROR_REASON_DEADLINE_PASSED,
                         "the deadline passed before the request was written to the log",
                         Map.of());
+            case KEY_WRITE_RATE_LIMIT ->
+                new ErrorDetails(
+                        ErrorReason.ERROR_REASON_OVERLOADED,
+                        "key writes exceed kv.max-writes-per-second or kv.max-write-size-per-second; retry later",
+                        Map.of());
             case STOPPING -> new ErrorDetails(ErrorReason.ERROR_REASON_STOPPING, "the node is stopping", Map.of());
         };
     }
@@ -247,6 +256,23 @@ public final class ApiErrors {
             case PROBE_REFUSED ->
                 "a probe refers to an unknown endpoint, or is new or changed and has " + ProbeSpec.REDACTED
                         + " as a header value";
+            case SESSION_NOT_FOUND ->
+                "session " + rejected.detail() + " was closed, has expired, or belongs to another namespace";
+            case TOO_MANY_SESSIONS -> "the cluster has reached its limit of " + rejected.detail() + " sessions";
+            case TOO_MANY_LOCK_WAITERS -> "the lock has reached its limit of " + rejected.detail() + " waiters";
+            case TOO_MANY_LOCKS ->
+                "the cluster has reached its limit of " + rejected.detail() + " held and awaited locks";
+            case SESSION_FULL -> "a session can have at most " + rejected.detail() + " locks, and as many keys";
+            case LOCK_NOT_HELD -> "the session neither holds the lock nor waits for it";
+            case CONDITION_FAILED ->
+                "condition " + rejected.detail() + " (counted from 0) does not hold: nothing was changed";
+            case KV_STORE_FULL ->
+                "the key-value store would exceed its limit of " + rejected.detail()
+                        + " bytes: delete keys, or raise kv.max-size";
+            case TOO_MANY_KEYS ->
+                "the key-value store would exceed its limit of " + rejected.detail()
+                        + " keys: delete keys, or raise kv.max-keys";
+            case VALUE_TOO_LARGE -> "a value exceeds the limit of " + rejected.detail() + " bytes (kv.max-value-size)";
             case SERVICE_NOT_HELD -> "the service is not in self-preservation";
             case TOO_MANY_OVERRIDES ->
                 "the registry has reached its limit of " + rejected.detail() + " service and zone overrides";
@@ -268,8 +294,20 @@ public final class ApiErrors {
         String detail = switch (rejected.reason()) {
             case INSTANCE_EXISTS, LEASE_REPLACED -> "lease_id";
             case REVISION_MISMATCH -> "modified_revision";
-            case TOO_MANY_INSTANCES, TOO_MANY_REQUESTS_REMEMBERED, REGISTRY_FULL, TOO_MANY_OVERRIDES, TOO_MANY_GRANTS ->
-                "limit";
+            case TOO_MANY_INSTANCES,
+                    TOO_MANY_REQUESTS_REMEMBERED,
+                    REGISTRY_FULL,
+                    TOO_MANY_OVERRIDES,
+                    TOO_MANY_GRANTS,
+                    TOO_MANY_SESSIONS,
+                    TOO_MANY_LOCK_WAITERS,
+                    TOO_MANY_LOCKS,
+                    SESSION_FULL,
+                    KV_STORE_FULL,
+                    TOO_MANY_KEYS,
+                    VALUE_TOO_LARGE -> "limit";
+            case SESSION_NOT_FOUND -> "session_id";
+            case CONDITION_FAILED -> "condition";
             case FEATURE_LEVEL_TOO_LOW -> "required_level";
             case DEADLINE_PASSED -> "not_after_millis";
             case INSTANCE_NOT_FOUND,
@@ -284,6 +322,7 @@ public final class ApiErrors {
                     GRANT_NOT_FOUND,
                     CHECK_NOT_FOUND,
                     PROBE_REFUSED,
+                    LOCK_NOT_HELD,
                     TOKEN_EXISTS -> "";
         };
         if (!detail.isEmpty()) {
@@ -295,9 +334,12 @@ public final class ApiErrors {
     /** Returns the status code and retry behavior of an error reason. */
     public static StatusMapping statusMapping(ErrorReason reason) {
         return switch (reason) {
-            case ERROR_REASON_INVALID_FIELD, ERROR_REASON_REQUEST_ID_REUSED, ERROR_REASON_INVALID_PAGE_TOKEN ->
-                new StatusMapping(Code.INVALID_ARGUMENT, false, NO_RETRY);
+            case ERROR_REASON_INVALID_FIELD,
+                    ERROR_REASON_VALUE_TOO_LARGE,
+                    ERROR_REASON_REQUEST_ID_REUSED,
+                    ERROR_REASON_INVALID_PAGE_TOKEN -> new StatusMapping(Code.INVALID_ARGUMENT, false, NO_RETRY);
             case ERROR_REASON_INSTANCE_NOT_FOUND,
+                    ERROR_REASON_SESSION_NOT_FOUND,
                     ERROR_REASON_LEASE_UNKNOWN,
                     ERROR_REASON_OVERRIDE_NOT_FOUND,
                     ERROR_REASON_GRANT_NOT_FOUND,
@@ -310,13 +352,22 @@ public final class ApiErrors {
             case ERROR_REASON_INSTANCE_EXISTS, ERROR_REASON_TOKEN_EXISTS ->
                 new StatusMapping(Code.ALREADY_EXISTS, false, NO_RETRY);
             case ERROR_REASON_LEASE_REPLACED,
+                    ERROR_REASON_LOCK_NOT_HELD,
+                    ERROR_REASON_KV_DISABLED,
                     ERROR_REASON_SERVICE_NOT_HELD,
                     ERROR_REASON_PROBE_REFUSED,
                     ERROR_REASON_MEMBERSHIP_REFUSED,
                     ERROR_REASON_FEATURE_LEVEL_TOO_LOW -> new StatusMapping(Code.FAILED_PRECONDITION, false, NO_RETRY);
             case ERROR_REASON_REQUEST_TOO_OLD -> new StatusMapping(Code.FAILED_PRECONDITION, true, NO_RETRY);
-            case ERROR_REASON_REVISION_MISMATCH -> new StatusMapping(Code.ABORTED, false, NO_RETRY);
+            case ERROR_REASON_REVISION_MISMATCH, ERROR_REASON_CONDITION_FAILED ->
+                new StatusMapping(Code.ABORTED, false, NO_RETRY);
             case ERROR_REASON_TOO_MANY_INSTANCES,
+                    ERROR_REASON_TOO_MANY_SESSIONS,
+                    ERROR_REASON_TOO_MANY_LOCK_WAITERS,
+                    ERROR_REASON_TOO_MANY_LOCKS,
+                    ERROR_REASON_SESSION_FULL,
+                    ERROR_REASON_KV_STORE_FULL,
+                    ERROR_REASON_TOO_MANY_KEYS,
                     ERROR_REASON_REGISTRY_FULL,
                     ERROR_REASON_TOO_MANY_OVERRIDES,
                     ERROR_REASON_TOO_MANY_GRANTS -> new StatusMapping(Code.RESOURCE_EXHAUSTED, false, NO_RETRY);

@@ -13,6 +13,8 @@ import io.serviceregistry.node.config.value.TrustedProxies;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Provides the caller of the current gRPC call. As an interceptor, stores the client address and credentials of each call in the gRPC
@@ -41,6 +43,13 @@ public final class CallerContext implements ServerInterceptor {
     /** Returns the caller of the current streaming call, with a timeout that covers only the start of the stream. */
     public static ApiCaller forStreamStart() {
         return new ApiCaller(ADDRESS.get(), CallTimeout.forStreamStart(), CREDENTIALS.get());
+    }
+
+    /** Returns a future that completes when the current gRPC call has ended or was cancelled. */
+    public static CompletionStage<Void> cancellation() {
+        CompletableFuture<Void> cancelled = new CompletableFuture<>();
+        Context.current().addListener(context -> cancelled.complete(null), Runnable::run);
+        return cancelled;
     }
 
     /** Returns the current gRPC context with the given caller address and credentials added. */

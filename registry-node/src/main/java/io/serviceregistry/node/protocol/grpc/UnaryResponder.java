@@ -11,6 +11,7 @@ import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +34,16 @@ public final class UnaryResponder {
             StreamObserver<R> observer,
             Function<ApiCaller, CompletableFuture<A>> operation,
             Function<A, R> toResponse) {
-        respond(observer, CallKind.READ, converted(operation, READ_BYTES, toResponse));
+        respond(observer, CallKind.READ, converted(operation, result -> READ_BYTES, toResponse));
+    }
+
+    /** Like {@link #read}, for a response whose size in bytes is estimated from the result. */
+    public static <A, R> void readSized(
+            StreamObserver<R> observer,
+            Function<ApiCaller, CompletableFuture<A>> operation,
+            ToLongFunction<A> estimatedBytes,
+            Function<A, R> toResponse) {
+        respond(observer, CallKind.READ, converted(operation, estimatedBytes, toResponse));
     }
 
     /** Like {@link #read}, for an operation that may change the state. */
@@ -41,15 +51,18 @@ public final class UnaryResponder {
             StreamObserver<R> observer,
             Function<ApiCaller, CompletableFuture<A>> operation,
             Function<A, R> toResponse) {
-        respond(observer, CallKind.WRITE, converted(operation, 0, toResponse));
+        respond(observer, CallKind.WRITE, converted(operation, result -> 0, toResponse));
     }
 
     private static <A, R> Supplier<CompletableFuture<R>> converted(
-            Function<ApiCaller, CompletableFuture<A>> operation, long estimatedBytes, Function<A, R> toResponse) {
+            Function<ApiCaller, CompletableFuture<A>> operation,
+            ToLongFunction<A> estimatedBytes,
+            Function<A, R> toResponse) {
         MemoryReservation reservation = ResponseMemoryInterceptor.reservation();
         return () -> operation
                 .apply(CallerContext.current())
-                .thenCompose(result -> reservation.build(estimatedBytes, () -> toResponse.apply(result)));
+                .thenCompose(result ->
+                        reservation.build(estimatedBytes.applyAsLong(result), () -> toResponse.apply(result)));
     }
 
     /** Invokes an API operation that reserves its own response memory, and sends its result. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.rest;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -7,6 +8,7 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.protocol.http.json.IntegerParser;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -23,6 +25,7 @@ final class FieldValueParser {
     static Object parse(FieldDescriptor field, String path, String text) {
         return switch (field.getType()) {
             case STRING -> string(path, text);
+            case BYTES -> bytes(path, text);
             case BOOL -> bool(path, text);
             case UINT64 -> number(path, text, UINT64).longValue();
             case UINT32 -> number(path, text, UINT32).intValue();
@@ -39,6 +42,16 @@ final class FieldValueParser {
             throw FieldValidationException.describing(path, "text with half a surrogate pair", "Unicode text");
         }
         return text;
+    }
+
+    /** Parses standard or URL-safe Base64, with or without padding and line breaks. The error omits the value, which may be a secret. */
+    private static ByteString bytes(String path, String text) {
+        try {
+            return ByteString.copyFrom(Base64.getDecoder()
+                    .decode(text.replaceAll("[\\r\\n]", "").replace('-', '+').replace('_', '/')));
+        } catch (IllegalArgumentException e) {
+            throw FieldValidationException.describing(path, "not Base64", "bytes encoded in Base64");
+        }
     }
 
     static Boolean bool(String path, String text) {

@@ -97,6 +97,7 @@ final class OpenApiSchemas {
     /** Returns the schema of a scalar. 64-bit numbers are strings, because many JSON parsers lose precision on them. */
     private static ObjectNode scalar(FieldDescriptor field) {
         return switch (field.getJavaType()) {
+            case BYTE_STRING -> type("string").put("contentEncoding", "base64");
             case BOOLEAN -> type("boolean");
             case INT -> type("integer").put("minimum", 0).put("maximum", MAX_UINT32);
             case LONG -> type("string").put("format", "uint64").put("pattern", "^[0-9]+$");

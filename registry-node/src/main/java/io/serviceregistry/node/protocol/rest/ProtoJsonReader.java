@@ -82,7 +82,7 @@ final class ProtoJsonReader {
             return inner.build();
         }
         boolean validType = switch (field.getJavaType()) {
-            case STRING -> json.isTextual();
+            case STRING, BYTE_STRING -> json.isTextual();
             case BOOLEAN -> json.isBoolean() || json.isTextual(); // as in protobuf-java's JsonFormat
             default ->
                 json.isNumber() || json.isTextual(); // enums and numbers; 64-bit numbers are strings in responses
@@ -96,6 +96,7 @@ final class ProtoJsonReader {
     private static String rule(FieldDescriptor field) {
         return switch (field.getJavaType()) {
             case STRING -> "a string";
+            case BYTE_STRING -> "a string in Base64";
             case BOOLEAN -> "true or false";
             case ENUM -> "one of " + FieldValueParser.shortNames(field.getEnumType());
             default -> "a whole number";

@@ -13,6 +13,8 @@ import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
 import io.serviceregistry.proto.v1.Access;
 import io.serviceregistry.proto.v1.Admin;
 import io.serviceregistry.proto.v1.Discovery;
+import io.serviceregistry.proto.v1.Kv;
+import io.serviceregistry.proto.v1.Locks;
 import io.serviceregistry.proto.v1.Registration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +29,9 @@ public final class RestRoutes implements HttpRoutes {
                     Registration.getDescriptor(),
                     Discovery.getDescriptor(),
                     Admin.getDescriptor(),
-                    Access.getDescriptor())
+                    Access.getDescriptor(),
+                    Locks.getDescriptor(),
+                    Kv.getDescriptor())
             .flatMap(file -> file.getServices().stream())
             .toList();
 

@@ -38,6 +38,7 @@ public final class WritePath implements CommandSubmitter {
     private static final long FOLLOWER_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final WriteQueues queues;
+    private final KeyWriteRateLimiter keyWrites;
     private final Proposer proposer;
     private final WriteForwarder forwarder;
     private final Replicator replicator;
@@ -61,6 +62,7 @@ public final class WritePath implements CommandSubmitter {
             Executor completions,
             EventLoopLookup loops) {
         this.queues = new WriteQueues(config.queueLimits());
+        this.keyWrites = new KeyWriteRateLimiter(config.queueLimits(), clock.monotonicNanos());
         this.proposer = new Proposer(
                 replicator, consensus, views, queues, tasks, config, clock::wallMillis, completions, this::onFailure);
         this.forwarder = new WriteForwarder(consensus, peers, queues, config, completions, this::onFailure);
@@ -155,6 +157,10 @@ public final class WritePath implements CommandSubmitter {
             write.fail(Reason.STOPPING);
         } else if (timeout.isZero() || timeout.isNegative()) {
             write.fail(Reason.DEADLINE_PASSED);
+        } else if (priority == WritePriority.KEY_VALUE
+                && !keyWrites.tryAcquire(write.bytes(), clock.monotonicNanos())) {
+            queues.countShed(priority);
+            write.fail(Reason.KEY_WRITE_RATE_LIMIT);
         } else if (!queues.offer(write)) {
             write.fail(Reason.OVERLOADED);
         } else {

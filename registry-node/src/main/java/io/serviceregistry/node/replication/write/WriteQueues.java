@@ -87,6 +87,13 @@ final class WriteQueues {
         return taken;
     }
 
+    /** Counts a write that was rejected before it was offered. */
+    void countShed(WritePriority priority) {
+        synchronized (queues) {
+            queue(priority).shed++;
+        }
+    }
+
     boolean isEmpty() {
         synchronized (queues) {
             return waiting == 0;

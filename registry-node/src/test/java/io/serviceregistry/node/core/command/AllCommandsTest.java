@@ -45,6 +45,7 @@ import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.CommandTypes;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import java.util.EnumSet;
@@ -57,7 +58,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that every command of every domain has a handler, a codec, and a fingerprint that distinguishes it from other requests. */
 class AllCommandsTest {
-    private static final List<Command> COMMANDS = List.of(
+    private static final List<Command> CATALOG_AND_CLUSTER_COMMANDS = List.of(
             new RegisterInstance(
                     spec("payments/i-3").withChecks(List.of(check("disk", CheckStatus.PASSING))), Condition.NONE, 7),
             new UpdateInstance(
@@ -96,6 +97,11 @@ class AllCommandsTest {
             new UpdateInstance(key("payments/i-3"), 1, 2, null, null, null, 3, ProtocolSpecificData.NONE),
             new ReportCheck(key("payments/i-3"), 1, "ready", CheckStatus.PASSING, "ok", Fixtures.probe("/")),
             new RemoveCritical(1, List.of(2L, 4L)));
+
+    private static final List<Command> COMMANDS = Stream.of(
+                    CATALOG_AND_CLUSTER_COMMANDS, LockAndKeySamples.LOCK_COMMANDS, LockAndKeySamples.KEY_COMMANDS)
+            .flatMap(List::stream)
+            .toList();
 
     /** Listed separately because {@code RenewLeases} is not a record, so its variants cannot be generated. */
     private static final List<RenewLeases> RENEWALS =

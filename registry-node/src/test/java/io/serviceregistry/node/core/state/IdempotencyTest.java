@@ -39,7 +39,7 @@ class IdempotencyTest {
             registry.advance(5_000);
             registry.register("orders/i-1");
             ApplyResult second = registry.request(request, register(INSTANCE));
-            assertThat(second).isEqualTo(new ApplyResult(first.result(), null));
+            assertThat(second).isEqualTo(new ApplyResult(first.result(), null, List.of()));
             assertThat(registry.image().leases()).hasSize(2);
         }
 
@@ -78,7 +78,7 @@ class IdempotencyTest {
             LoggedCommand command = new LoggedCommand(request("client", 1), LoggedCommand.NO_LIMIT, register(INSTANCE));
             List<ApplyResult> applied =
                     registry.apply(registry.nextHeader(registry.timeMillis()), List.of(command, command));
-            assertThat(applied.get(1)).isEqualTo(new ApplyResult(applied.get(0).result(), null));
+            assertThat(applied.get(1)).isEqualTo(new ApplyResult(applied.get(0).result(), null, List.of()));
             assertThat(registry.image().leases()).hasSize(1);
         }
 

@@ -59,7 +59,18 @@ final class RandomLogCoverage {
                         RejectionReason.PERMISSION_CHANGED,
                         RejectionReason.GRANT_NOT_FOUND,
                         RejectionReason.TOKEN_EXISTS,
-                        RejectionReason.TOO_MANY_GRANTS)));
+                        RejectionReason.TOO_MANY_GRANTS,
+                        // LockDomainTest and KeyValueDomainTest cover these.
+                        RejectionReason.SESSION_NOT_FOUND,
+                        RejectionReason.TOO_MANY_SESSIONS,
+                        RejectionReason.TOO_MANY_LOCK_WAITERS,
+                        RejectionReason.TOO_MANY_LOCKS,
+                        RejectionReason.SESSION_FULL,
+                        RejectionReason.LOCK_NOT_HELD,
+                        RejectionReason.CONDITION_FAILED,
+                        RejectionReason.KV_STORE_FULL,
+                        RejectionReason.TOO_MANY_KEYS,
+                        RejectionReason.VALUE_TOO_LARGE)));
         if (alwaysWithProbes) {
             assertThat(rejections).contains(RejectionReason.CHECK_NOT_FOUND, RejectionReason.PROBE_REFUSED);
         }

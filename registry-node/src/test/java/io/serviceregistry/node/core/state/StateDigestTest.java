@@ -37,6 +37,7 @@ import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.LockAndKeySamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
 import java.util.Arrays;
 import java.util.List;
@@ -49,8 +50,15 @@ import org.pcollections.TreePMap;
 /** Tests that the state digest, which nodes use to detect divergence, covers every replicated field. */
 class StateDigestTest {
     /** The fields excluded from the digest: derived values, and the log position at which digests are compared. */
-    private static final Set<String> NOT_DIGESTED =
-            Set.of("StateImage.instances", "StateImage.digest", "Service.lapsed", "Scalars.term", "Scalars.logIndex");
+    private static final Set<String> NOT_DIGESTED = Set.of(
+            "StateImage.instances",
+            "StateImage.digest",
+            "Service.lapsed",
+            "KeyValueImage.changes",
+            "KeyValueImage.bytes",
+            "KeyValueImage.bootstrapId",
+            "Scalars.term",
+            "Scalars.logIndex");
 
     private static final List<CommandOutcome> OUTCOMES = List.of(
             new CommandOutcome.Registered(7),
@@ -148,6 +156,8 @@ class StateDigestTest {
                         1L,
                         new ChangeHistoryRecord(
                                 1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
+                LockAndKeySamples.locks(),
+                LockAndKeySamples.keys(),
                 0);
     }
 

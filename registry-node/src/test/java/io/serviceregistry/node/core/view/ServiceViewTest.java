@@ -9,7 +9,9 @@ import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
+import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.StateMachineDriver;
@@ -106,6 +108,8 @@ class ServiceViewTest {
                 image.comparison(),
                 image.access(),
                 image.history(),
+                LockImage.EMPTY,
+                KeyValueImage.EMPTY,
                 image.digest());
     }
 }

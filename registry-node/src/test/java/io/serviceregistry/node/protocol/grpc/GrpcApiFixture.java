@@ -16,10 +16,13 @@ import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
 import io.serviceregistry.node.api.operation.BackupOperations;
+import io.serviceregistry.node.api.operation.BlockingReader;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
 import io.serviceregistry.node.api.operation.GrantOperations;
+import io.serviceregistry.node.api.operation.KeyValueOperations;
 import io.serviceregistry.node.api.operation.LocalCatalogSource;
+import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -43,6 +46,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
@@ -169,6 +173,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                 submissions,
                 admission,
                 timer);
+        BlockingReader blockingReads = new BlockingReader(
+                reads, admission, log.views(), new TopicWaiters(Runnable::run), clock, timer, Runnable::run);
         useCases = new ApiOperations(
                 new RegistrationOperations(submissions, log, admission),
                 new DiscoveryOperations("local", new LocalCatalogSource(reads, admission, feed, hub)),
@@ -179,7 +185,9 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new NamespaceLister("local", reads, admission),
                 new RecentChangesReader("local", reads, admission, hub.history()),
                 new GrantOperations("local", auth, reads, submissions, admission),
-                new ServiceHistoryReader("local", reads, admission));
+                new ServiceHistoryReader("local", reads, admission),
+                new LockOperations("local", submissions, blockingReads),
+                new KeyValueOperations("local", true, submissions, blockingReads));
         services = PublicGrpcServices.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
         server = new GrpcServer(
                 loopback("cluster.members[0].grpc", 0),

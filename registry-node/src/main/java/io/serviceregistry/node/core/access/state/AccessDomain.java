@@ -16,7 +16,6 @@ import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.CommandHandlers;
 import io.serviceregistry.node.core.kernel.Domain;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
-import io.serviceregistry.node.core.kernel.StateMachineKernel;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import java.util.List;
@@ -25,7 +24,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The access control domain: stores the grants, applies the commands that change them, and authorizes every command. */
-public final class AccessDomain implements Domain, StateMachineKernel.Authorizer {
+public final class AccessDomain implements Domain {
     /** Maximum number of grants. All nodes must enforce the same limit, so changing it requires a new feature level. */
     static final int MAX_GRANTS = 10_000;
 
@@ -49,8 +48,12 @@ public final class AccessDomain implements Domain, StateMachineKernel.Authorizer
         handlers.addAlwaysDone(SetClosed.class, this::setEnforced);
     }
 
-    @Override
-    public @Nullable RejectionReason authorize(LoggedCommand logged) {
+    /**
+     * Returns the reason to reject the command's caller, or null if the caller is authorized.
+     *
+     * @param fromState permissions that depend on the state, such as those on the command's sessions
+     */
+    public @Nullable RejectionReason authorize(LoggedCommand logged, List<RequiredPermission> fromState) {
         CallerIdentity caller = logged.effectiveCaller();
         RequiredPermission required = logged.command().requiredPermission();
         if (caller == null || required == null) {
@@ -60,7 +63,11 @@ public final class AccessDomain implements Domain, StateMachineKernel.Authorizer
         if (permissions.isEmpty()) {
             return RejectionReason.UNAUTHENTICATED;
         }
-        return permissions.get().allows(required) ? null : RejectionReason.PERMISSION_DENIED;
+        Permissions granted = permissions.get();
+        boolean allowed = granted.allows(required)
+                && granted.allowsAll(logged.command().additionalPermissions())
+                && granted.allowsAll(fromState);
+        return allowed ? null : RejectionReason.PERMISSION_DENIED;
     }
 
     CommandOutcome set(SetGrant command) {

@@ -42,7 +42,9 @@ final class AccessControlMapper {
     private static AccessVerb verb(String field, int number) {
         return AccessVerb.find(number)
                 .orElseThrow(() -> new FieldValidationException(
-                        field, Integer.toString(number), "DISCOVER, REGISTER, OPERATE or ADMIN"));
+                        field,
+                        Integer.toString(number),
+                        "DISCOVER, REGISTER, OPERATE, ADMIN, LOCK, KV_READ or KV_WRITE"));
     }
 
     static boolean closed(SetAccessModeRequest request) {

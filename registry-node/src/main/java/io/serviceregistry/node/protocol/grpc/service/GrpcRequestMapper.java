@@ -10,6 +10,7 @@ import io.serviceregistry.node.api.operation.WatchParameters;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import io.serviceregistry.node.api.request.RecentChangesQuery;
+import io.serviceregistry.node.api.validation.FieldValidator;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.cluster.ClusterConfig;
 import io.serviceregistry.node.config.cluster.ClusterMember;
@@ -41,6 +42,7 @@ import io.serviceregistry.proto.v1.ReportCheckRequest;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -202,6 +204,12 @@ final class GrpcRequestMapper {
                 ? Level.LINEARIZABLE
                 : requireKnown("read.consistency", LEVELS, read.getConsistency(), read.getConsistencyValue());
         return new ReadConsistencyParameters(level, read.getMinRevision(), read.getMaxAgeMillis());
+    }
+
+    /** Returns the maximum wait of a long poll. The call's timeout limits it further, and 0 means as long as that allows. */
+    static Duration longPollWait(long waitMillis) {
+        return Duration.ofMillis(
+                waitMillis == 0 ? Long.MAX_VALUE : FieldValidator.number("wait_millis", waitMillis, 0, Long.MAX_VALUE));
     }
 
     static WatchParameters watch(WatchRequest request) {

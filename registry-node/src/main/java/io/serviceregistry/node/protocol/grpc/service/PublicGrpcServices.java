@@ -44,6 +44,8 @@ public final class PublicGrpcServices {
                         cluster,
                         consensus,
                         headers),
-                new AccessGrpcService(operations.granting(), operations.history(), headers));
+                new AccessGrpcService(operations.granting(), operations.history(), headers),
+                new LockGrpcService(operations.locks(), headers),
+                new KeyValueGrpcService(operations.keys(), headers));
     }
 }

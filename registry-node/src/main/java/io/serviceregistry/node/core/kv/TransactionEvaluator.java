@@ -1,0 +1,123 @@
+package io.serviceregistry.node.core.kv;
+
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.lock.LockImage;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/** Evaluates the operations of one key-value transaction on a private copy of the keys, so that a failed one changes nothing. */
+public final class TransactionEvaluator {
+    private final String namespace;
+    private final KeyValueImage before;
+    private final LockImage locks;
+    private final long timeMillis;
+    private final long revision;
+    private final SortedSet<QualifiedName> touched = new TreeSet<>();
+    private TreePMap<QualifiedName, KeyValue> entries;
+    private int index = -1;
+
+    public TransactionEvaluator(String namespace, KeyValueImage before, LockImage locks, long timeMillis) {
+        this.namespace = namespace;
+        this.before = before;
+        this.locks = locks;
+        this.timeMillis = timeMillis;
+        this.revision = before.revision() + 1;
+        this.entries = before.entries();
+    }
+
+    /** Evaluates the next operation. Returns the rejection of the whole transaction, or null if the operation succeeded. */
+    public CommandOutcome.@Nullable Rejected evaluate(KeyOperation operation) {
+        index++;
+        int maxValueBytes = before.scalars().limits().maxValueBytes();
+        if (operation.value().size() > maxValueBytes) {
+            return new CommandOutcome.Rejected(RejectionReason.VALUE_TOO_LARGE, maxValueBytes);
+        }
+        boolean attaches = operation.type() == KeyOperation.Type.ACQUIRE
+                || (operation.type() == KeyOperation.Type.PUT && operation.argument() != 0);
+        if (attaches && locks.findSession(namespace, operation.argument()).isEmpty()) {
+            return new CommandOutcome.Rejected(RejectionReason.SESSION_NOT_FOUND, operation.argument());
+        }
+        QualifiedName key = new QualifiedName(namespace, operation.key());
+        if (!isAllowed(operation, key, entries.get(key))) {
+            return new CommandOutcome.Rejected(RejectionReason.CONDITION_FAILED, index);
+        }
+        write(operation, key, entries.get(key));
+        return null;
+    }
+
+    /** Returns all entries of the store after the operations so far. */
+    public TreePMap<QualifiedName, KeyValue> entries() {
+        return entries;
+    }
+
+    /** Returns the keys whose entries differ from those before the transaction, in order. */
+    public List<QualifiedName> changedKeys() {
+        return touched.stream()
+                .filter(key -> entries.containsKey(key) || before.entries().containsKey(key))
+                .toList();
+    }
+
+    private boolean isAllowed(KeyOperation operation, QualifiedName key, @Nullable KeyValue current) {
+        long argument = operation.argument();
+        return switch (operation.type()) {
+            case CHECK_REVISION -> argument == (current == null ? 0 : current.modifiedRevision());
+            case CHECK_PREFIX_UNCHANGED -> before.isUnchangedSince(key, argument);
+            case CHECK_LOCK ->
+                locks.findHolder(key)
+                        .filter(holder -> holder.token() == argument)
+                        .isPresent();
+            case CHECK_SESSION -> current != null && current.sessionId() == argument;
+            case ACQUIRE ->
+                !isDelayed(key) && (current == null || current.sessionId() == 0 || current.sessionId() == argument);
+            case RELEASE -> current != null && argument != 0 && current.sessionId() == argument;
+            case PUT, SET, DELETE, DELETE_PREFIX -> true;
+        };
+    }
+
+    private boolean isDelayed(QualifiedName key) {
+        KeyLockDelay delay = before.lockDelays().get(key);
+        return delay != null && delay.untilMillis() > timeMillis;
+    }
+
+    private void write(KeyOperation operation, QualifiedName key, @Nullable KeyValue current) {
+        long session = current == null ? 0 : current.sessionId();
+        long lockIndex = current == null ? 0 : current.lockIndex();
+        switch (operation.type()) {
+            case PUT -> put(operation, key, operation.argument(), 0);
+            case SET -> put(operation, key, session, 0);
+            case ACQUIRE -> put(operation, key, operation.argument(), session == 0 ? lockIndex + 1 : lockIndex);
+            case RELEASE -> put(operation, key, 0, lockIndex);
+            case DELETE -> delete(key);
+            case DELETE_PREFIX -> entries.subMap(key, key.prefixEnd()).keySet().forEach(this::delete);
+            case CHECK_REVISION, CHECK_PREFIX_UNCHANGED, CHECK_LOCK, CHECK_SESSION -> {}
+        }
+    }
+
+    private void put(KeyOperation operation, QualifiedName key, long sessionId, long lockIndex) {
+        KeyValue current = entries.get(key);
+        // Consul skips a write that changes nothing, so it wakes no watch. A native write always takes a revision.
+        boolean skipped = operation.type() != KeyOperation.Type.PUT
+                && current != null
+                && current.sessionId() == sessionId
+                && current.lockIndex() == lockIndex
+                && current.flags() == operation.flags()
+                && current.value().equals(operation.value());
+        if (!skipped) {
+            long created = current == null ? revision : current.createdRevision();
+            entries = entries.plus(
+                    key,
+                    new KeyValue(key, operation.value(), operation.flags(), created, revision, sessionId, lockIndex));
+            touched.add(key);
+        }
+    }
+
+    private void delete(QualifiedName key) {
+        entries = entries.minus(key);
+        touched.add(key);
+    }
+}

@@ -1,0 +1,296 @@
+package io.serviceregistry.node.core.kv.state;
+
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.ChangeTopic;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.kernel.ApplyContext;
+import io.serviceregistry.node.core.kernel.CommandHandlers;
+import io.serviceregistry.node.core.kernel.Domain;
+import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.kv.KeyLockDelay;
+import io.serviceregistry.node.core.kv.KeyOperation;
+import io.serviceregistry.node.core.kv.KeyRevision;
+import io.serviceregistry.node.core.kv.KeyTransaction;
+import io.serviceregistry.node.core.kv.KeyValue;
+import io.serviceregistry.node.core.kv.KeyValueImage;
+import io.serviceregistry.node.core.kv.KeyValueLimits;
+import io.serviceregistry.node.core.kv.SetKeyValueLimits;
+import io.serviceregistry.node.core.kv.TransactionEvaluator;
+import io.serviceregistry.node.core.lock.LockSession;
+import io.serviceregistry.node.core.lock.state.LockDomain;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePSet;
+
+/**
+ * The key-value domain: applies transactions, enforces the capacity of the store, and removes the keys of ended sessions.
+ *
+ * <p>A deletion leaves a tombstone, so that watches see it. The oldest tombstones are merged into one for their parent prefix, so
+ * that deletions elsewhere in the store rarely force a watch to read its prefix again.
+ */
+public final class KeyValueDomain implements Domain {
+    /** The capacities of the tombstone tables. Changing them requires a new feature level. */
+    static final int MAX_TOMBSTONES = 10_000;
+
+    static final int MAX_PREFIX_TOMBSTONES = 1_000;
+
+    private static final int ENTRY = 20;
+    private static final int TOMBSTONE = 21;
+    private static final int PREFIX_TOMBSTONE = 22;
+    private static final int LOCK_DELAY = 23;
+    private static final int SCALARS = 24;
+
+    private final ApplyContext context;
+    private final LockDomain locks;
+    private final LongSupplier bootstrapId;
+    private final Consumer<ChangeTopic> topics;
+    private final FingerprintedMap<QualifiedName, KeyValue> entries;
+    private final TombstoneTable tombstones;
+    private final TombstoneTable prefixTombstones;
+    private final FingerprintedMap<QualifiedName, KeyLockDelay> lockDelays;
+    private long writtenRevision;
+    private long compactedRevision;
+    private KeyValueLimits limits;
+
+    /** This field and the following ones are derived from the tables. */
+    private final Map<Long, SortedSet<QualifiedName>> keysBySession = new TreeMap<>();
+
+    private final NavigableSet<KeyLockDelay> delaysByTime =
+            new TreeSet<>(Comparator.comparingLong(KeyLockDelay::untilMillis).thenComparing(KeyLockDelay::key));
+    private TreePSet<KeyRevision> changes;
+    private long bytes;
+
+    public KeyValueDomain(
+            ApplyContext context,
+            LockDomain locks,
+            LongSupplier bootstrapId,
+            KeyValueImage image,
+            Consumer<ChangeTopic> topics) {
+        this.context = context;
+        this.locks = locks;
+        this.bootstrapId = bootstrapId;
+        this.topics = topics;
+        this.writtenRevision = image.scalars().writtenRevision();
+        this.compactedRevision = image.scalars().compactedRevision();
+        this.limits = image.scalars().limits();
+        this.entries = new FingerprintedMap<>(ENTRY, image.entries());
+        this.prefixTombstones = new TombstoneTable(
+                PREFIX_TOMBSTONE, MAX_PREFIX_TOMBSTONES, image.prefixTombstones(), this::mergeIntoParent);
+        this.tombstones = new TombstoneTable(TOMBSTONE, MAX_TOMBSTONES, image.tombstones(), this::onTombstoneEvicted);
+        this.lockDelays = new FingerprintedMap<>(LOCK_DELAY, image.lockDelays());
+        this.changes = TreePSet.from(image.tombstones().values());
+        delaysByTime.addAll(image.lockDelays().values());
+        image.entries().values().forEach(this::index);
+        locks.onSessionEnd(this::onSessionEnd);
+    }
+
+    @Override
+    public void registerHandlers(CommandHandlers handlers) {
+        handlers.add(KeyTransaction.class, this::apply);
+        handlers.addAlwaysDone(SetKeyValueLimits.class, command -> limits = command.limits());
+    }
+
+    @Override
+    public void onEntry() {
+        while (!delaysByTime.isEmpty() && delaysByTime.first().untilMillis() <= context.timeMillis()) {
+            removeLockDelay(delaysByTime.first().key());
+        }
+    }
+
+    public KeyValueImage image() {
+        return new KeyValueImage(
+                scalars(),
+                entries.map(),
+                tombstones.map(),
+                prefixTombstones.map(),
+                lockDelays.map(),
+                changes,
+                bytes,
+                bootstrapId.getAsLong());
+    }
+
+    @Override
+    public long digest() {
+        long scalars = scalars().equals(KeyValueImage.Scalars.INITIAL)
+                ? 0
+                : new Fingerprint(SCALARS)
+                        .add(writtenRevision)
+                        .add(compactedRevision)
+                        .add(limits)
+                        .value();
+        return scalars + entries.sum() + tombstones.sum() + prefixTombstones.sum() + lockDelays.sum();
+    }
+
+    private KeyValueImage.Scalars scalars() {
+        return new KeyValueImage.Scalars(writtenRevision, compactedRevision, limits);
+    }
+
+    private CommandOutcome apply(KeyTransaction transaction) {
+        KeyValueImage before = image();
+        TransactionEvaluator evaluator =
+                new TransactionEvaluator(transaction.namespace(), before, locks.image(), context.timeMillis());
+        for (KeyOperation operation : transaction.operations()) {
+            CommandOutcome rejected = evaluator.evaluate(operation);
+            if (rejected != null) {
+                return rejected;
+            }
+        }
+        List<QualifiedName> changed = evaluator.changedKeys();
+        if (changed.isEmpty()) {
+            return new CommandOutcome.Updated(before.revision());
+        }
+        CommandOutcome rejected = checkCapacity(changed, evaluator.entries());
+        if (rejected != null) {
+            return rejected;
+        }
+        commit(changed, evaluator.entries()::get);
+        return new CommandOutcome.Updated(writtenRevision);
+    }
+
+    /** Returns a rejection if the changes would exceed a limit, otherwise null. Changes that free space are always allowed. */
+    private @Nullable CommandOutcome checkCapacity(List<QualifiedName> changed, Map<QualifiedName, KeyValue> after) {
+        long addedBytes = 0;
+        Map<Long, Integer> addedBySession = new TreeMap<>();
+        for (QualifiedName key : changed) {
+            KeyValue removed = entries.find(key);
+            if (removed != null) {
+                addedBytes -= removed.size();
+                addedBySession.merge(removed.sessionId(), -1, Integer::sum);
+            }
+            KeyValue added = after.get(key);
+            if (added != null) {
+                addedBytes += added.size();
+                addedBySession.merge(added.sessionId(), 1, Integer::sum);
+            }
+        }
+        if (addedBytes > 0 && bytes + addedBytes > limits.maxBytes()) {
+            return new CommandOutcome.Rejected(RejectionReason.KV_STORE_FULL, limits.maxBytes());
+        }
+        if (after.size() > Math.max(entries.size(), limits.maxKeys())) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_KEYS, limits.maxKeys());
+        }
+        addedBySession.remove(0L);
+        boolean sessionFull = addedBySession.entrySet().stream()
+                .anyMatch(added -> keysOf(added.getKey()).size() + added.getValue() > LockDomain.MAX_PER_SESSION);
+        return sessionFull
+                ? new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, LockDomain.MAX_PER_SESSION)
+                : null;
+    }
+
+    private void onSessionEnd(LockSession session) {
+        List<QualifiedName> keys = List.copyOf(keysOf(session.id()));
+        if (!keys.isEmpty()) {
+            commit(
+                    keys,
+                    key -> session.spec().deleteKeys() ? null : detached(Objects.requireNonNull(entries.find(key))));
+        }
+        keysBySession.remove(session.id());
+        if (session.spec().lockDelayMillis() > 0) {
+            for (QualifiedName key : keys) {
+                removeLockDelay(key);
+                KeyLockDelay delay = new KeyLockDelay(
+                        key, context.timeMillis() + session.spec().lockDelayMillis());
+                lockDelays.put(key, delay);
+                delaysByTime.add(delay);
+            }
+        }
+    }
+
+    private KeyValue detached(KeyValue entry) {
+        return new KeyValue(
+                entry.key(),
+                entry.value(),
+                entry.flags(),
+                entry.createdRevision(),
+                writtenRevision,
+                0,
+                entry.lockIndex());
+    }
+
+    private void removeLockDelay(QualifiedName key) {
+        KeyLockDelay delay = lockDelays.find(key);
+        if (delay != null) {
+            lockDelays.remove(key);
+            delaysByTime.remove(delay);
+        }
+    }
+
+    /** Changes keys at the next revision. {@code newEntry} returns null for a key that is deleted. */
+    private void commit(List<QualifiedName> keys, Function<QualifiedName, @Nullable KeyValue> newEntry) {
+        writtenRevision = image().revision() + 1;
+        for (QualifiedName key : keys) {
+            KeyValue entry = newEntry.apply(key);
+            unindex(key);
+            if (entry == null) {
+                KeyRevision tombstone = new KeyRevision(writtenRevision, key);
+                entries.remove(key);
+                tombstones.add(tombstone);
+                changes = changes.plus(tombstone);
+            } else {
+                entries.put(key, entry);
+                index(entry);
+            }
+            topics.accept(ChangeTopic.key(key));
+        }
+        tombstones.trim();
+        prefixTombstones.trim();
+    }
+
+    private void index(KeyValue entry) {
+        bytes += entry.size();
+        changes = changes.plus(new KeyRevision(entry.modifiedRevision(), entry.key()));
+        if (entry.sessionId() != 0) {
+            keysBySession
+                    .computeIfAbsent(entry.sessionId(), id -> new TreeSet<>())
+                    .add(entry.key());
+        }
+    }
+
+    /** Removes the current entry of a key from the derived fields, or removes its tombstone. */
+    private void unindex(QualifiedName key) {
+        KeyValue entry = entries.find(key);
+        KeyRevision last = entry == null ? tombstones.remove(key) : new KeyRevision(entry.modifiedRevision(), key);
+        changes = last == null ? changes : changes.minus(last);
+        if (entry != null) {
+            bytes -= entry.size();
+            keysOf(entry.sessionId()).remove(key);
+        }
+    }
+
+    private SortedSet<QualifiedName> keysOf(long sessionId) {
+        return keysBySession.getOrDefault(sessionId, new TreeSet<>());
+    }
+
+    private void onTombstoneEvicted(KeyRevision tombstone) {
+        changes = changes.minus(tombstone);
+        mergeIntoParent(tombstone);
+    }
+
+    /** The parent of a name is its directory or, at the top level, its first half, so that unrelated top-level keys stay apart. */
+    private void mergeIntoParent(KeyRevision tombstone) {
+        String name = tombstone.key().name();
+        if (name.isEmpty()) {
+            compactedRevision = Math.max(compactedRevision, tombstone.revision());
+            return;
+        }
+        int slash = name.lastIndexOf('/', name.length() - 2);
+        int length = slash >= 0 ? slash + 1 : name.length() / 2;
+        if (length > 0 && Character.isHighSurrogate(name.charAt(length - 1))) {
+            length--; // half a surrogate pair cannot be stored
+        }
+        prefixTombstones.add(new KeyRevision(
+                tombstone.revision(), new QualifiedName(tombstone.key().namespace(), name.substring(0, length))));
+    }
+}

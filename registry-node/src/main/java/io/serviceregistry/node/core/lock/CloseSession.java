@@ -1,0 +1,25 @@
+package io.serviceregistry.node.core.lock;
+
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+import java.util.List;
+
+/** Ends a session: passes each of its locks to the next waiter, and deletes or detaches its keys. */
+public record CloseSession(String namespace, long sessionId) implements SessionCommand {
+    @Override
+    public List<Long> sessionIds() {
+        return List.of(sessionId);
+    }
+
+    @Override
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.of(AccessVerb.LOCK, AccessScope.anyServiceIn(namespace));
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(31).add(namespace).add(sessionId);
+    }
+}

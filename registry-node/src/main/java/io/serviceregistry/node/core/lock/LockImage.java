@@ -1,0 +1,49 @@
+package io.serviceregistry.node.core.lock;
+
+import io.serviceregistry.node.core.common.QualifiedName;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import org.pcollections.TreePMap;
+
+/**
+ * An immutable copy of all sessions and locks. A lock exists only while a session holds it.
+ *
+ * @param revision the lock domain's own revision counter, or 0 if no session was ever opened
+ */
+public record LockImage(
+        long revision, TreePMap<Long, LockSession> sessions, TreePMap<LockClaim.Position, LockClaim> claims) {
+    public static final LockImage EMPTY = new LockImage(0, TreePMap.empty(), TreePMap.empty());
+
+    /** Returns the session, or empty if it has ended or belongs to another namespace. */
+    public Optional<LockSession> findSession(String namespace, long id) {
+        return Optional.ofNullable(sessions.get(id))
+                .filter(session -> session.spec().name().namespace().equals(namespace));
+    }
+
+    /** Returns the holder of a lock followed by its waiters, or nothing if the lock is free. Its size is known in constant time. */
+    public Collection<LockClaim> queue(QualifiedName lock) {
+        return claims.subMap(new LockClaim.Position(lock, 0), new LockClaim.Position(lock, Long.MAX_VALUE))
+                .values();
+    }
+
+    /** Returns true if a session is in the queue of a lock, and is not its holder. */
+    public boolean isWaiting(QualifiedName lock, long sessionId) {
+        return queue(lock).stream().anyMatch(claim -> claim.sessionId() == sessionId && !claim.isGranted());
+    }
+
+    /** Returns the holder of a lock, or empty if the lock is free. */
+    public Optional<LockClaim> findHolder(QualifiedName lock) {
+        return findHolderFrom(new LockClaim.Position(lock, 0))
+                .filter(claim -> claim.lock().equals(lock));
+    }
+
+    /** Returns the holder of the first lock whose name sorts after the given one, or empty if there is none. */
+    public Optional<LockClaim> findHolderAfter(QualifiedName lock) {
+        return findHolderFrom(new LockClaim.Position(lock, Long.MAX_VALUE));
+    }
+
+    private Optional<LockClaim> findHolderFrom(LockClaim.Position position) {
+        return Optional.ofNullable(claims.ceilingEntry(position)).map(Map.Entry::getValue);
+    }
+}

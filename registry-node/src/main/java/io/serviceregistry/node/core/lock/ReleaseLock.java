@@ -1,0 +1,25 @@
+package io.serviceregistry.node.core.lock;
+
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+import java.util.List;
+
+/** Releases a lock and passes it to the first waiter, or removes a waiting session from the lock's queue. */
+public record ReleaseLock(QualifiedName lock, long sessionId) implements SessionCommand {
+    @Override
+    public List<Long> sessionIds() {
+        return List.of(sessionId);
+    }
+
+    @Override
+    public RequiredPermission requiredPermission() {
+        return RequiredPermission.onName(AccessVerb.LOCK, lock);
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint.add(33).add(lock).add(sessionId);
+    }
+}

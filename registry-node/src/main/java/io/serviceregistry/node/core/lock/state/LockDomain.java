@@ -1,0 +1,240 @@
+package io.serviceregistry.node.core.lock.state;
+
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.common.ChangeTopic;
+import io.serviceregistry.node.core.common.Fingerprint;
+import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.kernel.ApplyContext;
+import io.serviceregistry.node.core.kernel.CommandHandlers;
+import io.serviceregistry.node.core.kernel.Domain;
+import io.serviceregistry.node.core.kernel.FingerprintedMap;
+import io.serviceregistry.node.core.lease.Lease;
+import io.serviceregistry.node.core.lease.state.LeaseDomain;
+import io.serviceregistry.node.core.lease.state.LeaseOwnerHandler;
+import io.serviceregistry.node.core.lease.state.LeaseTable;
+import io.serviceregistry.node.core.lock.AcquireLock;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockImage;
+import io.serviceregistry.node.core.lock.LockSession;
+import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
+import io.serviceregistry.node.core.lock.SessionCommand;
+import io.serviceregistry.node.core.lock.SessionName;
+import io.serviceregistry.node.core.lock.SessionSpec;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The lock domain: opens and ends sessions, and grants each lock to one session at a time, in the order of their requests.
+ *
+ * <p>The domain has its own revision counter, from which fencing tokens are taken. It starts above the cluster's bootstrap id, so
+ * tokens also keep rising if the cluster is restored from a backup or rebuilt. Changing a limit requires a new feature level.
+ */
+public final class LockDomain implements Domain, LeaseOwnerHandler {
+    public static final int MAX_SESSIONS = 10_000;
+
+    public static final int MAX_WAITERS = 1_000;
+
+    /** Maximum number of locks, and of keys, of one session. Bounds the work of ending a session. */
+    public static final int MAX_PER_SESSION = 100;
+
+    /** Maximum total number of holders and waiters. Bounds their memory to about 60 MB with the longest names and values. */
+    public static final int MAX_CLAIMS = 50_000;
+
+    private static final int SESSION = 17;
+    private static final int CLAIM = 18;
+    private static final int REVISION = 19;
+
+    private final ApplyContext context;
+    private final LeaseTable leases;
+    private final Consumer<ChangeTopic> topics;
+    private final FingerprintedMap<Long, LockSession> sessions;
+    private final FingerprintedMap<LockClaim.Position, LockClaim> claims;
+
+    /** The claims of each session, by lock. Derived from {@link #claims}. */
+    private final Map<Long, SortedMap<QualifiedName, LockClaim>> claimsBySession = new TreeMap<>();
+
+    private Consumer<LockSession> onSessionEnd = session -> {};
+    private long revision;
+
+    public LockDomain(ApplyContext context, LeaseDomain leases, LockImage image, Consumer<ChangeTopic> topics) {
+        this.context = context;
+        this.leases = leases.table();
+        this.topics = topics;
+        this.revision = image.revision();
+        this.sessions = new FingerprintedMap<>(SESSION, image.sessions());
+        this.claims = new FingerprintedMap<>(CLAIM, image.claims());
+        image.claims().values().forEach(claim -> claimsOf(claim.sessionId()).put(claim.lock(), claim));
+        leases.registerOwner(SessionName.class, this);
+    }
+
+    /** Sets the listener that removes whatever another domain has attached to a session. It runs within the same command. */
+    public void onSessionEnd(Consumer<LockSession> listener) {
+        onSessionEnd = listener;
+    }
+
+    @Override
+    public void registerHandlers(CommandHandlers handlers) {
+        handlers.add(OpenSession.class, this::open);
+        handlers.add(
+                CloseSession.class,
+                command -> inSession(command.namespace(), command.sessionId(), () -> close(command.sessionId())));
+        handlers.add(
+                AcquireLock.class,
+                command -> inSession(command.lock().namespace(), command.sessionId(), () -> acquire(command)));
+        handlers.add(
+                ReleaseLock.class,
+                command -> inSession(command.lock().namespace(), command.sessionId(), () -> release(command)));
+    }
+
+    /** Returns the permissions on the sessions that a command uses. A session that has ended needs none. */
+    public List<RequiredPermission> sessionPermissions(Command command) {
+        if (!(command instanceof SessionCommand user)) {
+            return List.of();
+        }
+        return user.sessionIds().stream()
+                .flatMap(id -> Stream.ofNullable(sessions.find(id)))
+                .map(session -> RequiredPermission.onName(
+                        AccessVerb.LOCK, session.spec().name()))
+                .toList();
+    }
+
+    /** Ends all sessions, and so frees all locks. */
+    public void closeAllSessions() {
+        sessions.map().keySet().forEach(this::close);
+    }
+
+    @Override
+    public void onRemoved(Lease lease) {
+        end(lease.id());
+    }
+
+    public LockImage image() {
+        return new LockImage(revision, sessions.map(), claims.map());
+    }
+
+    @Override
+    public long digest() {
+        return revision == 0 ? 0 : new Fingerprint(REVISION).add(revision).value() + sessions.sum() + claims.sum();
+    }
+
+    private CommandOutcome inSession(String namespace, long sessionId, Supplier<CommandOutcome> handler) {
+        return image().findSession(namespace, sessionId).isPresent()
+                ? handler.get()
+                : new CommandOutcome.Rejected(RejectionReason.SESSION_NOT_FOUND, sessionId);
+    }
+
+    private CommandOutcome open(OpenSession command) {
+        if (sessions.size() >= MAX_SESSIONS) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_SESSIONS, MAX_SESSIONS);
+        }
+        SessionSpec spec = command.spec();
+        Lease lease = leases.grant(new SessionName(spec.name()), spec.ttlMillis(), context.timeMillis());
+        sessions.put(lease.id(), new LockSession(lease.id(), spec, advanceRevision()));
+        topics.accept(ChangeTopic.sessions(spec.name().namespace()));
+        return new CommandOutcome.Registered(lease.id());
+    }
+
+    private CommandOutcome close(long sessionId) {
+        end(sessionId);
+        leases.remove(sessionId);
+        return CommandOutcome.DONE;
+    }
+
+    private void end(long sessionId) {
+        LockSession session = Objects.requireNonNull(sessions.find(sessionId), "no session for a lease");
+        advanceRevision();
+        List.copyOf(claimsOf(sessionId).values()).forEach(this::remove);
+        claimsBySession.remove(sessionId);
+        sessions.remove(sessionId);
+        topics.accept(ChangeTopic.sessions(session.spec().name().namespace()));
+        onSessionEnd.accept(session);
+    }
+
+    private CommandOutcome acquire(AcquireLock command) {
+        LockClaim own = claimsOf(command.sessionId()).get(command.lock());
+        if (own != null) {
+            if (!own.value().equals(command.value())) {
+                put(new LockClaim(own.position(), own.sessionId(), command.value(), own.token(), advanceRevision()));
+            }
+            return new CommandOutcome.Updated(own.token());
+        }
+        int queued = image().queue(command.lock()).size();
+        if (queued > 0 && !command.enqueue()) {
+            return new CommandOutcome.Updated(0);
+        }
+        if (queued > MAX_WAITERS) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_LOCK_WAITERS, MAX_WAITERS);
+        }
+        if (claimsOf(command.sessionId()).size() >= MAX_PER_SESSION) {
+            return new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, MAX_PER_SESSION);
+        }
+        if (claims.size() >= MAX_CLAIMS) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_LOCKS, MAX_CLAIMS);
+        }
+        advanceRevision();
+        long token = queued == 0 ? revision : 0;
+        put(new LockClaim(
+                new LockClaim.Position(command.lock(), revision),
+                command.sessionId(),
+                command.value(),
+                token,
+                revision));
+        return new CommandOutcome.Updated(token);
+    }
+
+    private CommandOutcome release(ReleaseLock command) {
+        LockClaim own = claimsOf(command.sessionId()).get(command.lock());
+        if (own == null) {
+            return CommandOutcome.rejected(RejectionReason.LOCK_NOT_HELD);
+        }
+        advanceRevision();
+        remove(own);
+        return CommandOutcome.DONE;
+    }
+
+    /** Removes a claim at the current revision. If it held the lock, the first waiter becomes the holder. */
+    private void remove(LockClaim claim) {
+        claims.remove(claim.position());
+        claimsOf(claim.sessionId()).remove(claim.lock());
+        if (!claim.isGranted()) {
+            topics.accept(ChangeTopic.lockWaiter(claim.lock(), claim.sessionId()));
+            return;
+        }
+        LockClaim next = image().findHolder(claim.lock()).orElse(null);
+        if (next == null) {
+            topics.accept(ChangeTopic.lockHolder(claim.lock()));
+        } else {
+            put(new LockClaim(next.position(), next.sessionId(), next.value(), revision, revision));
+            topics.accept(ChangeTopic.lockWaiter(next.lock(), next.sessionId()));
+        }
+    }
+
+    private void put(LockClaim claim) {
+        claims.put(claim.position(), claim);
+        claimsOf(claim.sessionId()).put(claim.lock(), claim);
+        if (claim.isGranted()) {
+            topics.accept(ChangeTopic.lockHolder(claim.lock()));
+        }
+    }
+
+    private SortedMap<QualifiedName, LockClaim> claimsOf(long sessionId) {
+        return claimsBySession.computeIfAbsent(sessionId, id -> new TreeMap<>());
+    }
+
+    private long advanceRevision() {
+        revision = Math.max(revision, leases.bootstrapId()) + 1;
+        return revision;
+    }
+}

@@ -1,0 +1,45 @@
+package io.serviceregistry.node.replica;
+
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.kv.KeyValueLimits;
+import io.serviceregistry.node.core.kv.SetKeyValueLimits;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replication.write.LeaderTask;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leader task that replicates this node's limits of the key-value store, if they differ from those in the state. They are not part of
+ * the cluster settings, because those are proposed at every feature level.
+ */
+final class KeyValueLimitsProposer implements LeaderTask {
+    /** Time allowed for the command to be applied before it is proposed again. A duplicate has no effect. */
+    private static final long RETRY_MILLIS = 1_000;
+
+    private final @Nullable KeyValueLimits limits;
+    private long notBeforeMillis;
+
+    /** Creates the task. {@code limits} is null if the store is disabled on this node, which then leaves the limits alone. */
+    KeyValueLimitsProposer(@Nullable KeyValueLimits limits) {
+        this.limits = limits;
+    }
+
+    @Override
+    public void beginTerm(long term, Supplier<CatalogView> current) {
+        notBeforeMillis = 0;
+    }
+
+    @Override
+    public List<Command> dueCommands(CatalogView view, long timeMillis) {
+        if (limits == null
+                || limits.equals(view.image().keys().scalars().limits())
+                || view.image().featureLevel() < FeatureLevel.KEY_VALUE
+                || timeMillis < notBeforeMillis) {
+            return List.of();
+        }
+        notBeforeMillis = timeMillis + RETRY_MILLIS;
+        return List.of(new SetKeyValueLimits(limits));
+    }
+}
