@@ -23,12 +23,10 @@ record CachedCandidates(
         List<Candidate> candidates,
         @Nullable Picker picker) {
 
-    /** Returns true if this result was computed from the given snapshot and epoch. */
     boolean isCurrent(ServiceSnapshot current, long currentEpoch) {
         return snapshot == current && epoch == currentEpoch;
     }
 
-    /** Returns the candidates that are not in {@code tried}. */
     List<Candidate> candidatesExcept(Set<InstanceKey> tried) {
         return candidates.stream()
                 .filter(candidate -> !tried.contains(candidate.instance().key()))

@@ -49,7 +49,6 @@ public final class Candidate {
         return inFlight.get();
     }
 
-    /** Increments the number of in-flight calls. */
     void onCallStarted() {
         inFlight.incrementAndGet();
     }

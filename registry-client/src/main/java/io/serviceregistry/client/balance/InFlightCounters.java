@@ -39,7 +39,6 @@ final class InFlightCounters {
                         !ids.contains(entry.getKey()) && entry.getValue().get() == 0);
     }
 
-    /** Returns the number of registrations that have a counter. */
     int size() {
         return counts.size();
     }

@@ -15,7 +15,6 @@ final class LiveLeasePreference {
 
     private LiveLeasePreference() {}
 
-    /** Returns the healthy instances that should receive calls, in their original order. */
     static List<Instance> of(List<Instance> healthy) {
         List<Instance> live =
                 healthy.stream().filter(instance -> !instance.held()).toList();

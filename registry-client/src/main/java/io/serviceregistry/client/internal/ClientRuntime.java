@@ -158,7 +158,6 @@ public final class ClientRuntime implements AutoCloseable {
         });
     }
 
-    /** Returns the client for unary RPCs. */
     public RegistryRpcs calls() {
         return calls;
     }
@@ -167,12 +166,10 @@ public final class ClientRuntime implements AutoCloseable {
         return config;
     }
 
-    /** Returns the client id that is part of each request id. */
     public String clientId() {
         return requestIds.clientId();
     }
 
-    /** Returns the leader's address, if known. */
     public Optional<String> leader() {
         return selector.leader();
     }
@@ -189,7 +186,6 @@ public final class ClientRuntime implements AutoCloseable {
                 watchStreams.counts());
     }
 
-    /** Adds an observer that is notified of every completed call. */
     public void addObserver(CallObserver observer) {
         caller.addObserver(observer);
     }
@@ -198,7 +194,6 @@ public final class ClientRuntime implements AutoCloseable {
         caller.removeObserver(observer);
     }
 
-    /** Throws IllegalStateException if the client is closed. */
     public void requireOpen() {
         if (closed.get()) {
             throw new IllegalStateException("client " + config.name() + ": closed (expected: open)");
@@ -218,7 +213,6 @@ public final class ClientRuntime implements AutoCloseable {
         return registration;
     }
 
-    /** Starts a watch. */
     public ReconnectingWatch watch(WatchQuery query, WatchListener listener) {
         requireOpen();
         ReconnectingWatch watch =
@@ -228,7 +222,6 @@ public final class ClientRuntime implements AutoCloseable {
         return watch;
     }
 
-    /** Starts a live view of a service. */
     public LiveServiceView view(ViewQuery query) {
         requireOpen();
         LiveServiceView view = new LiveServiceView(query, viewEnvironment);

@@ -65,7 +65,6 @@ final class DeregisterOnExitHook {
         }
     }
 
-    /** Removes the shutdown hook. Called when the client is closed. */
     synchronized void uninstall() {
         if (hook != null) {
             try {

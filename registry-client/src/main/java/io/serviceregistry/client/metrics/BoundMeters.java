@@ -71,7 +71,6 @@ final class BoundMeters<T> {
         return timer;
     }
 
-    /** Removes all these meters from the meter registry. */
     void remove() {
         for (Meter meter = meters.poll(); meter != null; meter = meters.poll()) {
             registry.remove(meter);

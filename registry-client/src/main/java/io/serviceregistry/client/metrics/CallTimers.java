@@ -27,7 +27,6 @@ final class CallTimers implements CallObserver {
         this.meters = meters;
     }
 
-    /** Registers the timers of an API method before its first call. */
     void preregister(String method) {
         var unused = of(method);
     }

@@ -91,12 +91,10 @@ final class ClientStatsMeters {
             this.part = part;
         }
 
-        /** Registers a counter for a cumulative statistic. */
         void counter(ClientMetric metric, Tags tags, ToLongFunction<P> number) {
             meters.counter(metric, tags, client -> number.applyAsLong(part.apply(client.stats())));
         }
 
-        /** Registers a gauge for a current value. */
         void gauge(ClientMetric metric, Tags tags, ToLongFunction<P> number) {
             meters.gauge(metric, tags, client -> number.applyAsLong(part.apply(client.stats())));
         }

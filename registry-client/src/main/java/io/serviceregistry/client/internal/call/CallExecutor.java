@@ -96,7 +96,6 @@ public final class CallExecutor implements AutoCloseable {
         lastFailure = failure;
     }
 
-    /** Adds an observer that is notified of every completed call. */
     public void addObserver(CallObserver observer) {
         observers.add(observer);
     }

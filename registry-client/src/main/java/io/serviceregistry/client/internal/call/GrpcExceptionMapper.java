@@ -123,7 +123,6 @@ public final class GrpcExceptionMapper {
         return exception(details, context + ": " + text, failure);
     }
 
-    /** Creates the exception subclass for an error reason. */
     static RegistryException exception(ErrorDetails details, String message, @Nullable Throwable cause) {
         return switch (details.reason()) {
             case INVALID_FIELD, REQUEST_ID_REUSED, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED ->

@@ -25,7 +25,6 @@ final class LeaderTracker {
     private @Nullable String leaderAddress;
     private long learnedAtIndex;
 
-    /** Records the header of a response from the node at {@code address}. */
     void observe(String address, ResponseHeader header) {
         ClusterIdentity responding = ClusterIdentity.of(header);
         if (!responding.continues(cluster)) {
@@ -50,7 +49,6 @@ final class LeaderTracker {
         }
     }
 
-    /** Returns the leader's address, if known. */
     Optional<String> leader() {
         return Optional.ofNullable(leaderAddress);
     }

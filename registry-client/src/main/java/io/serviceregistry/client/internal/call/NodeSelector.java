@@ -42,7 +42,6 @@ public final class NodeSelector {
 
     /** Notified when a node responds or fails. Called on any thread, and must return quickly. */
     public interface HealthListener {
-        /** Called when a node has responded. */
         void onNodeResponse();
 
         /** Called when a node did not respond or reported that it cannot serve requests. */
@@ -97,7 +96,6 @@ public final class NodeSelector {
         listener = newListener;
     }
 
-    /** Returns the leader's address, if known. */
     public synchronized Optional<String> leader() {
         return leaderTracker.leader();
     }
@@ -144,7 +142,6 @@ public final class NodeSelector {
         }
     }
 
-    /** Records the header of a response from a node. */
     public void observeHeader(String address, ResponseHeader header) {
         synchronized (this) {
             leaderTracker.observe(address, header);

@@ -118,7 +118,6 @@ public final class RegistryRpcs implements RegistrationRpcs {
         this.attemptTimeout = attemptTimeout;
     }
 
-    /** Registers an instance, using a new request id. */
     public CompletableFuture<RegisterResponse> register(RegisterRequest.Builder request) {
         return writeWithId(getRegisterMethod(), id -> request.setRequestId(id).build(), RegisterResponse::getHeader);
     }
@@ -133,12 +132,10 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return write(getRenewMethod(), request, RenewResponse::getHeader, limits());
     }
 
-    /** Updates an instance, using a new request id. */
     public CompletableFuture<UpdateResponse> update(UpdateRequest.Builder request) {
         return writeWithId(getUpdateMethod(), id -> request.setRequestId(id).build(), UpdateResponse::getHeader);
     }
 
-    /** Reports the result of one health check. */
     public CompletableFuture<ReportCheckResponse> reportCheck(ReportCheckRequest.Builder request) {
         return writeWithId(
                 getReportCheckMethod(), id -> request.setRequestId(id).build(), ReportCheckResponse::getHeader);
@@ -155,7 +152,6 @@ public final class RegistryRpcs implements RegistrationRpcs {
                 getDeregisterMethod(), id -> request.setRequestId(id).build(), DeregisterResponse::getHeader);
     }
 
-    /** Returns the instances of a service. */
     public CompletableFuture<DiscoverResponse> discover(DiscoverRequest request) {
         return read(getDiscoverMethod(), request, request.getRead(), DiscoverResponse::getHeader);
     }
@@ -211,13 +207,11 @@ public final class RegistryRpcs implements RegistrationRpcs {
                 TransferLeadershipResponse::getHeader);
     }
 
-    /** Sets a status override, using a new request id. */
     public CompletableFuture<SetOverrideResponse> setOverride(SetOverrideRequest.Builder request) {
         return writeWithId(
                 getSetOverrideMethod(), id -> request.setRequestId(id).build(), SetOverrideResponse::getHeader);
     }
 
-    /** Clears a status override, using a new request id. */
     public CompletableFuture<ClearOverrideResponse> clearOverride(ClearOverrideRequest.Builder request) {
         return writeWithId(
                 getClearOverrideMethod(), id -> request.setRequestId(id).build(), ClearOverrideResponse::getHeader);
@@ -227,18 +221,15 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return read(getListOverridesMethod(), request, request.getRead(), ListOverridesResponse::getHeader);
     }
 
-    /** Releases a service from self-preservation, using a new request id. */
     public CompletableFuture<ReleaseHoldResponse> releaseHold(ReleaseHoldRequest.Builder request) {
         return writeWithId(
                 getReleaseHoldMethod(), id -> request.setRequestId(id).build(), ReleaseHoldResponse::getHeader);
     }
 
-    /** Returns this client's identity and permissions, as seen by the registry. */
     public CompletableFuture<WhoAmIResponse> whoAmI() {
         return read(getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), LOCAL, WhoAmIResponse::getHeader);
     }
 
-    /** Creates or replaces an access grant. */
     public CompletableFuture<SetGrantResponse> setGrant(SetGrantRequest.Builder request) {
         return writeWithId(getSetGrantMethod(), id -> request.setRequestId(id).build(), SetGrantResponse::getHeader);
     }
@@ -249,12 +240,10 @@ public final class RegistryRpcs implements RegistrationRpcs {
                 getRevokeGrantMethod(), id -> request.setRequestId(id).build(), RevokeGrantResponse::getHeader);
     }
 
-    /** Returns a page of access grants, the first page if the page token is empty. */
     public CompletableFuture<ListGrantsResponse> listGrants(ListGrantsRequest request) {
         return read(getListGrantsMethod(), request, request.getRead(), ListGrantsResponse::getHeader);
     }
 
-    /** Turns the enforcement of access control on or off. */
     public CompletableFuture<SetAccessModeResponse> setAccessMode(SetAccessModeRequest.Builder request) {
         return writeWithId(
                 getSetAccessModeMethod(), id -> request.setRequestId(id).build(), SetAccessModeResponse::getHeader);
@@ -270,7 +259,6 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return caller.call(call.upToDateIf(response -> false).pinnedTo(address), limits());
     }
 
-    /** Returns a page of a service's change history, with the caller and the reason of each change. */
     public CompletableFuture<ListHistoryResponse> listHistory(ListHistoryRequest request) {
         return read(getListHistoryMethod(), request, request.getRead(), ListHistoryResponse::getHeader);
     }

@@ -22,7 +22,6 @@ public final class RequestIdAllocator {
         this.clientId = clientId;
     }
 
-    /** Returns the client id that is part of every request id. */
     public String clientId() {
         return clientId;
     }

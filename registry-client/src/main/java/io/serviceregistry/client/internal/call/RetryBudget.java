@@ -23,7 +23,6 @@ public final class RetryBudget {
         this.filledAtNanos = nowNanos;
     }
 
-    /** Adds the tokens earned by a new call. */
     public synchronized void onCallStarted() {
         tokens = Math.min(CAPACITY, tokens + PER_CALL);
     }

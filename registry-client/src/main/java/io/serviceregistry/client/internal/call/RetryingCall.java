@@ -51,7 +51,6 @@ final class RetryingCall<Q, R> {
         return result;
     }
 
-    /** Starts the next attempt. */
     void attempt() {
         if (result.isDone()) {
             return;

@@ -12,7 +12,6 @@ public final class TransportErrorFormatter {
 
     private TransportErrorFormatter() {}
 
-    /** Returns a readable description of a transport failure. */
     static String of(Status status) {
         IOException system = rootIoException(status.getCause());
         if (system instanceof UnknownHostException) { // its message is only the host name
@@ -30,7 +29,6 @@ public final class TransportErrorFormatter {
         return text.startsWith("Network closed") ? "the connection was closed" : text;
     }
 
-    /** Returns the message for a call that timed out after the given time. */
     public static String timeout(long nanos) {
         double seconds = Math.round(nanos / 1e8) / 10.0;
         String waited = seconds == Math.rint(seconds) ? Long.toString((long) seconds) : Double.toString(seconds);

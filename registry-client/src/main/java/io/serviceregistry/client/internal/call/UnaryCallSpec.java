@@ -30,7 +30,6 @@ record UnaryCallSpec<Q, R>(
         this(method, request, kind, header, answer -> true, false, null);
     }
 
-    /** Returns a copy that considers a response up to date only if it matches {@code proof}. */
     UnaryCallSpec<Q, R> upToDateIf(Predicate<R> proof) {
         return new UnaryCallSpec<>(method, request, kind, header, proof, upToDateOnly, pinnedTo);
     }
@@ -40,7 +39,6 @@ record UnaryCallSpec<Q, R>(
         return new UnaryCallSpec<>(method, request, kind, header, upToDate, true, pinnedTo);
     }
 
-    /** Returns a copy that is sent only to the given node. */
     UnaryCallSpec<Q, R> pinnedTo(String address) {
         return new UnaryCallSpec<>(method, request, kind, header, upToDate, upToDateOnly, address);
     }

@@ -49,7 +49,6 @@ public final class BearerToken {
         return changes.get();
     }
 
-    /** Returns the interceptor that adds the token to calls to the given node. */
     ClientInterceptor interceptorFor(NodeAddress node) {
         return new NodeCredentials(node.isLoopback());
     }

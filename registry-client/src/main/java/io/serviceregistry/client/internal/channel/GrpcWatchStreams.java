@@ -27,7 +27,6 @@ public final class GrpcWatchStreams implements WatchStreams {
     private final WatchConnectionPool connections;
     private final SerialScheduler scheduler;
 
-    /** Creates streams that use dedicated connections. */
     public GrpcWatchStreams(NodeChannelPool channels, SerialScheduler scheduler) {
         this.connections = new WatchConnectionPool(channels);
         this.scheduler = scheduler;

@@ -33,7 +33,6 @@ final class DesiredInstanceSpec {
         this.executor = executor;
     }
 
-    /** Returns the latest desired spec. */
     InstanceSpec current() {
         return desired;
     }
@@ -71,7 +70,6 @@ final class DesiredInstanceSpec {
         failWaiters(cause);
     }
 
-    /** Fails all futures that wait for an acknowledgement. */
     void failWaiters(Throwable cause) {
         List.copyOf(waiters).forEach(waiter -> executor.execute(() -> waiter.future.completeExceptionally(cause)));
         waiters.clear();

@@ -41,7 +41,6 @@ final class InstanceUpdateSender {
         this.onLeaseLost = onLeaseLost;
     }
 
-    /** Starts sending updates with a newly granted lease. */
     void onLeaseGranted(long grantedLeaseId) {
         leaseId = grantedLeaseId;
         inFlight = false;

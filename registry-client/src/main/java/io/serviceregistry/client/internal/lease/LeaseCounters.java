@@ -54,7 +54,6 @@ public final class LeaseCounters {
         unanswered.add(renewals);
     }
 
-    /** Counts a registration that has reached a final state. */
     void recordTermination(RegistrationState last) {
         if (last instanceof RegistrationState.Fenced) {
             fenced.increment();
@@ -70,12 +69,10 @@ public final class LeaseCounters {
         lost.increment();
     }
 
-    /** Counts a re-registration of an instance. */
     void reRegistered() {
         reRegistered.increment();
     }
 
-    /** Returns the lease and renewal counts. */
     public ClientStats.Leases leases() {
         return new ClientStats.Leases(
                 active,

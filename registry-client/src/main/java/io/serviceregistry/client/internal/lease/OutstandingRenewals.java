@@ -55,7 +55,6 @@ final class OutstandingRenewals {
         return attempt != null && attempt.node.equals(node) ? attempts.remove(correlationId) : null;
     }
 
-    /** Returns the oldest attempt at a node, or null if there is none. */
     @Nullable
     RenewalAttempt oldest(String node) {
         for (RenewalAttempt attempt : attempts.values()) {

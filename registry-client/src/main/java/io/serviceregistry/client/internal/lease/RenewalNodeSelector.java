@@ -24,7 +24,6 @@ final class RenewalNodeSelector {
         }
     }
 
-    /** Returns the node for new renewals. */
     String current() {
         List<String> all = nodes.get();
         if (!all.contains(current)) {

@@ -35,7 +35,6 @@ final class KnownNodeAddresses {
                                 .equals(address));
     }
 
-    /** Records that a node responded at an address. */
     void verified(String address, String nodeId) {
         verified.put(address, nodeId);
     }

@@ -61,7 +61,6 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     private @Nullable ResponseHeader newest;
     private long newestNanos;
 
-    /** Creates a poller for the cluster at the {@code configured} addresses. */
     public MemberDiscovery(
             List<String> configured,
             NodeSelector selector,

@@ -29,7 +29,6 @@ import java.util.stream.Collectors;
 public final class ClientAccessMapper {
     private ClientAccessMapper() {}
 
-    /** Builds a SetGrant request without a request id. */
     public static SetGrantRequest.Builder setGrant(GrantRequest grant) {
         SetGrantRequest.Builder request =
                 SetGrantRequest.newBuilder().setWho(grant.who()).setTokenHash(grant.tokenHash());
@@ -49,7 +48,6 @@ public final class ClientAccessMapper {
         return request;
     }
 
-    /** Builds a SetAccessMode request without a request id. */
     public static SetAccessModeRequest.Builder setAccessMode(AccessMode mode) {
         return SetAccessModeRequest.newBuilder().setMode(EnumMappings.ACCESS_MODE.toWire(mode));
     }

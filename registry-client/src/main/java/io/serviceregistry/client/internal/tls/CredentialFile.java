@@ -37,7 +37,6 @@ public record CredentialFile(String role, Path path, String expected) {
         }
     }
 
-    /** Returns an exception that names the file, the problem and the expected content. */
     public IllegalArgumentException invalid(String problem) {
         return new IllegalArgumentException(role + ": " + path + ' ' + problem + " (expected: " + expected + ')');
     }

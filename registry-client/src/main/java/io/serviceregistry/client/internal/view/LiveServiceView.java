@@ -103,7 +103,6 @@ public final class LiveServiceView implements WatchObserver {
                 ReadOptions.linearizable());
     }
 
-    /** Starts the view's watch. */
     public LiveServiceView start() {
         watch.start();
         return this;
@@ -113,12 +112,10 @@ public final class LiveServiceView implements WatchObserver {
         return query;
     }
 
-    /** Returns the watch that updates this view. */
     public ReconnectingWatch watch() {
         return watch;
     }
 
-    /** Returns the current snapshot of the service. */
     public ServiceSnapshot current() {
         return current;
     }

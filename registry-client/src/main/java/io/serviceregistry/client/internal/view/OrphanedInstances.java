@@ -22,7 +22,6 @@ final class OrphanedInstances {
 
     private final Map<InstanceKey, Orphan> orphans = new HashMap<>();
 
-    /** Adds an instance that disappeared without explanation. */
     void add(Instance instance, long nowNanos) {
         Duration ttl = instance.spec().lease().ttl();
         long until = ttl == null ? nowNanos : nowNanos + ttl.toNanos();
@@ -39,7 +38,6 @@ final class OrphanedInstances {
         orphans.clear();
     }
 
-    /** Removes the orphans whose TTL has elapsed. */
     void expire(long nowNanos) {
         orphans.values().removeIf(orphan -> !orphan.neverExpires() && nowNanos - orphan.untilNanos() >= 0);
     }

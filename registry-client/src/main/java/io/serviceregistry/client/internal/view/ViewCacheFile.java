@@ -44,7 +44,6 @@ final class ViewCacheFile {
         this.file = directory.resolve(name(query));
     }
 
-    /** Atomically replaces the file's content. */
     void save(CachedServiceViewFile view) throws IOException {
         byte[] response = DiscoverResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder()

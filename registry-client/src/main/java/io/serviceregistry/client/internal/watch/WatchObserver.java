@@ -8,7 +8,6 @@ public interface WatchObserver {
     /** Called when a complete snapshot of the matching instances has arrived. */
     void synced(WatchUpdate.Synced step);
 
-    /** Called when matching instances have changed. */
     void changed(WatchUpdate.Changed step);
 
     /** Returns true if the observer has no registry data yet, so that a snapshot of unknown age cannot replace newer data. */
@@ -16,6 +15,5 @@ public interface WatchObserver {
         return false;
     }
 
-    /** Called when the connection state of the watch has changed. */
     void stateChanged(WatchState previous, WatchState current);
 }

@@ -50,7 +50,6 @@ final class WatchResponseAssembler {
         cluster = ClusterIdentity.UNKNOWN;
     }
 
-    /** Discards any partially received snapshot or change. */
     void discardPartial() {
         partialSnapshot.clear();
         partialEvents.clear();

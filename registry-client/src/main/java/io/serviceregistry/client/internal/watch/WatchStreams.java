@@ -15,7 +15,6 @@ public interface WatchStreams {
         void onWatchFailure(AttemptFailure failure);
     }
 
-    /** An open watch stream. */
     interface Stream {
         /** Cancels the stream. Its reader receives no further events. */
         void cancel();
