@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class Main {
     private Main() {}
 
-    /** Runs one command and exits with its exit code. */
     public static void main(String[] args) {
         int exitCode = run(args);
         // The agent needs the event loops: if it exits for a restart, its client stays open. All other commands have

@@ -47,7 +47,6 @@ public record CertsFolder(Path root) {
         return root.resolve(ROOTS);
     }
 
-    /** Returns the path of the CA's private key. */
     public Path caKey() {
         return root.resolve(CA_KEY);
     }
@@ -67,12 +66,10 @@ public record CertsFolder(Path root) {
         return root.resolve(nodeId).resolve("node.key");
     }
 
-    /** Returns the path of a client's certificate. */
     public Path clientCertificateOf(String name) {
         return root.resolve(name).resolve("client.pem");
     }
 
-    /** Returns the path of a client's private key. */
     public Path clientKeyOf(String name) {
         return root.resolve(name).resolve("client.key");
     }

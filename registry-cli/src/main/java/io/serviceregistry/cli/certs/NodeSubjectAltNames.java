@@ -58,7 +58,6 @@ public record NodeSubjectAltNames(String clusterId, String nodeId, List<String> 
         }
     }
 
-    /** Returns a copy with a different cluster id. */
     public NodeSubjectAltNames inCluster(String otherId) {
         return new NodeSubjectAltNames(otherId, nodeId, hosts);
     }

@@ -18,7 +18,6 @@ public record ChaosReport(Map<String, Long> counts, List<String> skipped, List<S
         violations = List.copyOf(violations);
     }
 
-    /** Returns true if no guarantee was violated. */
     public boolean isClean() {
         return violations.isEmpty();
     }

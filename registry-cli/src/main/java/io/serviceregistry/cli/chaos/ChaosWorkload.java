@@ -180,7 +180,6 @@ final class ChaosWorkload implements AutoCloseable {
         return renewed.size();
     }
 
-    /** Returns the number of acknowledged lease renewals. */
     long renewals() {
         return renewed.stream()
                 .mapToLong(registration -> registration.counters().renewals())

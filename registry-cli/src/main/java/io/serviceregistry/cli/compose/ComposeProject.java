@@ -87,7 +87,6 @@ public final class ComposeProject {
                 .orElseThrow(() -> new ComposeException("the container of " + node.service() + " no longer exists"));
     }
 
-    /** Returns a fault injector for the nodes' containers. */
     public ContainerFaultInjector faults() {
         return new ContainerFaultInjector(docker, new ExternalProgram(List.of("nsenter")));
     }

@@ -30,7 +30,6 @@ public final class ContainerCredentials {
         environment.merge("LENT_FILES", variable, (former, more) -> former + ' ' + more);
     }
 
-    /** Adds an environment variable with the given value. */
     public void addValue(String variable, String value) {
         environment.put(variable, value);
     }

@@ -22,7 +22,6 @@ record ExternalProgram(List<String> baseCommand) {
         baseCommand = List.copyOf(baseCommand);
     }
 
-    /** Runs the program and waits for it to exit. */
     Result run(String... arguments) {
         return runWith(Map.of(), arguments);
     }

@@ -142,7 +142,6 @@ public final class LocalCluster {
         return spec;
     }
 
-    /** Returns the folder that holds the cluster's files. */
     public Path root() {
         return folder.root();
     }

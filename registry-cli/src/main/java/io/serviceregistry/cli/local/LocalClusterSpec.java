@@ -46,17 +46,14 @@ public record LocalClusterSpec(
         }
     }
 
-    /** Returns a copy with a different cluster id. */
     public LocalClusterSpec withClusterId(String otherId) {
         return new LocalClusterSpec(nodeCount, portOffset, otherId, tls, secure, allApis);
     }
 
-    /** Returns a copy with a different port offset. */
     public LocalClusterSpec withPortOffset(int otherPortOffset) {
         return new LocalClusterSpec(nodeCount, otherPortOffset, clusterId, tls, secure, allApis);
     }
 
-    /** Returns a copy with TLS required or disabled. */
     public LocalClusterSpec withTls(boolean required) {
         return new LocalClusterSpec(nodeCount, portOffset, clusterId, required, secure, allApis);
     }
@@ -66,7 +63,6 @@ public record LocalClusterSpec(
         return new LocalClusterSpec(nodeCount, portOffset, clusterId, true, true, allApis);
     }
 
-    /** Returns a copy with the optional APIs enabled or disabled. */
     public LocalClusterSpec withAllApis(boolean enabled) {
         return new LocalClusterSpec(nodeCount, portOffset, clusterId, tls, secure, enabled);
     }
@@ -83,7 +79,6 @@ public record LocalClusterSpec(
         return nodes().stream().map(LocalNode::grpcAddress).toList();
     }
 
-    /** Returns the node with the given id, or empty if there is none. */
     public Optional<LocalNode> findNode(String id) {
         return nodes().stream().filter(node -> node.id().equals(id)).findFirst();
     }

@@ -25,12 +25,10 @@ public record LocalNode(int number, int portOffset) {
         return "n" + number;
     }
 
-    /** Returns the address of the node's gRPC API for clients. */
     public String grpcAddress() {
         return address(7400);
     }
 
-    /** Returns the address of the node's HTTP API for clients. */
     public String httpAddress() {
         return address(7500);
     }
@@ -40,7 +38,6 @@ public record LocalNode(int number, int portOffset) {
         return address(7700);
     }
 
-    /** Returns the address for Raft traffic. */
     public String raftAddress() {
         return address(7600);
     }

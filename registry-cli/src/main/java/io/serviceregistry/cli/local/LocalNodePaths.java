@@ -9,7 +9,6 @@ import java.nio.file.Path;
  * @param root the folder that holds only this node's files
  */
 public record LocalNodePaths(Path root) {
-    /** Returns the node's configuration file. */
     public Path config() {
         return root.resolve("node.yaml");
     }
@@ -34,7 +33,6 @@ public record LocalNodePaths(Path root) {
         return root.resolve("node.err");
     }
 
-    /** Returns the node's pid file. */
     public Path pid() {
         return root.resolve("node.pid");
     }
@@ -44,7 +42,6 @@ public record LocalNodePaths(Path root) {
         return root.resolve("supervise.sh");
     }
 
-    /** Returns the supervisor's pid file. */
     public Path supervisorPid() {
         return root.resolve("supervisor.pid");
     }
@@ -54,7 +51,6 @@ public record LocalNodePaths(Path root) {
         return root.resolve("supervisor.state");
     }
 
-    /** Returns the supervisor's log file. */
     public Path supervisorLog() {
         return root.resolve("supervisor.log");
     }

@@ -35,7 +35,6 @@ public final class LocalNodeProcess {
     public enum State {
         /** The process does not exist. */
         STOPPED,
-        /** The process is running. */
         RUNNING,
         /** The process is suspended by SIGSTOP, and does not respond until it is resumed. */
         PAUSED
@@ -45,7 +44,6 @@ public final class LocalNodeProcess {
         return node;
     }
 
-    /** Returns the current state of the node's process. */
     public State state() {
         return findProcess()
                 .map(process -> process.isPaused() ? State.PAUSED : State.RUNNING)
@@ -105,7 +103,6 @@ public final class LocalNodeProcess {
         }
     }
 
-    /** Allows the supervisor to restart the node. */
     void allowRestarts() {
         try {
             Files.deleteIfExists(folder.keepStoppedMarker());
@@ -161,7 +158,6 @@ public final class LocalNodeProcess {
         return errors.isEmpty() ? tail(folder.log(), maxLines) : errors;
     }
 
-    /** Returns the path of the node's log file. */
     public Path log() {
         return folder.log();
     }

@@ -18,7 +18,6 @@ public record NodeCommandLine(Path javaHome, Path launcher) {
                 Path.of(System.getProperty("registryctl.node-launcher", "registry-node")));
     }
 
-    /** Returns the command that starts the node. */
     List<String> command(LocalNodePaths folder) {
         return command(folder.lib(), folder.config());
     }

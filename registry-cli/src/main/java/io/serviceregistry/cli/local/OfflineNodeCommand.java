@@ -24,7 +24,6 @@ public final class OfflineNodeCommand {
      * @param message a one-line message for the user
      */
     public record Result(int exitCode, String message) {
-        /** Returns true if the offline command succeeded. */
         public boolean isSuccess() {
             return exitCode == 0;
         }

@@ -60,7 +60,6 @@ final class StartedProcessHandle {
         signal("STOP");
     }
 
-    /** Sends SIGCONT to resume a paused process. */
     void resume() {
         signal("CONT");
     }

@@ -32,7 +32,6 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
         details.replaceAll((name, value) -> SecretRedactor.message(value));
     }
 
-    /** Returns the report for any exception. */
     public static CliErrorReport of(Throwable thrown) {
         if (thrown instanceof RegistryException failure) {
             return new CliErrorReport(
@@ -61,7 +60,6 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
                 CliExitCode.FAILED, "UNEXPECTED", thrown.getClass().getSimpleName() + ": " + oneLine(thrown), Map.of());
     }
 
-    /** Returns the report for an invalid command line. */
     public static CliErrorReport usage(String message) {
         return new CliErrorReport(CliExitCode.USAGE, "USAGE", message, Map.of());
     }

@@ -24,7 +24,6 @@ public final class CliException extends RuntimeException {
         return exitCode;
     }
 
-    /** Returns the stable error code, such as {@code NO_ADDRESS}. */
     public String reason() {
         return reason;
     }

@@ -2,7 +2,6 @@ package io.serviceregistry.cli.outcome;
 
 /** The exit codes of {@code registryctl}. Scripts depend on them: codes may be added, but never changed. */
 public enum CliExitCode {
-    /** The command succeeded. */
     OK(0),
     /** The command failed, and no more specific code applies. */
     FAILED(1),
@@ -25,7 +24,6 @@ public enum CliExitCode {
         this.number = number;
     }
 
-    /** Returns the numeric exit status of the process. */
     public int number() {
         return number;
     }

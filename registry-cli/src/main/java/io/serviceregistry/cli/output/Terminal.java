@@ -66,7 +66,6 @@ public final class Terminal {
         lines.forEach(out::println);
     }
 
-    /** Prints a table to standard output. */
     public void print(TextTable table) {
         print(table.lines(style));
     }
@@ -89,7 +88,6 @@ public final class Terminal {
         progressShown = true;
     }
 
-    /** Erases the progress line, if one is shown. */
     void clearProgress() {
         if (progressShown) {
             err.print(CLEAR_LINE);

@@ -2,7 +2,6 @@ package io.serviceregistry.cli.output;
 
 /** The meaning of a color in terminal output. Color only reinforces the text, and never carries information of its own. */
 public enum TerminalColorRole {
-    /** Normal text. */
     PLAIN(""),
     /** A healthy state, shown in green. */
     GOOD("\u001b[32m"),

@@ -11,7 +11,6 @@ public final class TextTable {
     private final List<String> headers;
     private final List<List<Cell>> rows = new ArrayList<>();
 
-    /** Creates an empty table with the given column headers. */
     public TextTable(String... headers) {
         this.headers = List.of(headers);
     }
@@ -68,7 +67,6 @@ public final class TextTable {
             text = TerminalEscaper.escape(text);
         }
 
-        /** Returns an uncolored cell. */
         public static Cell of(String text) {
             return new Cell(text, TerminalColorRole.PLAIN);
         }

@@ -8,12 +8,10 @@ public final class ShellQuoting {
 
     private ShellQuoting() {}
 
-    /** Returns the text as one shell word, quoted only if it contains special characters. */
     public static String quoteIfNeeded(Object text) {
         return PLAIN.matcher(text.toString()).matches() ? text.toString() : quote(text);
     }
 
-    /** Returns the text as one single-quoted shell word. */
     public static String quote(Object text) {
         return '\'' + text.toString().replace("'", "'\\''") + '\'';
     }

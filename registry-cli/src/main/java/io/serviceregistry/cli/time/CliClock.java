@@ -11,10 +11,5 @@ public interface CliClock {
     /** Returns the wall-clock time, for certificate validity and timestamps. */
     Instant now();
 
-    /**
-     * Sleeps for the given duration.
-     *
-     * @throws InterruptedException if the thread is interrupted
-     */
     void sleep(Duration duration) throws InterruptedException;
 }

@@ -22,7 +22,6 @@ public final class PollingDeadline {
         return new PollingDeadline(clock, timeout, interval);
     }
 
-    /** Returns the time since this deadline was created. */
     public Duration elapsed() {
         return Duration.ofNanos(clock.monotonicNanos() - startedNanos);
     }

@@ -18,7 +18,6 @@ import picocli.CommandLine.Option;
 /** The {@code access} commands, which turn the enforcement of access control on and off. */
 @Command(name = "access", description = "Enable or disable access control.")
 public final class AccessControlCliCommand extends CommandGroup {
-    /** Lists the recent callers that would be rejected if access control were enforced. */
     @Command(
             name = "check",
             description = {
@@ -39,7 +38,6 @@ public final class AccessControlCliCommand extends CommandGroup {
         }
     }
 
-    /** Enforces access control (access mode {@code closed}). */
     @Command(name = "close", description = "Enforce access control, unless 'access check' fails.")
     public static final class Close extends CliCommand {
 
@@ -67,7 +65,6 @@ public final class AccessControlCliCommand extends CommandGroup {
         }
     }
 
-    /** Stops enforcing access control (access mode {@code open}). */
     @Command(
             name = "open",
             description = {

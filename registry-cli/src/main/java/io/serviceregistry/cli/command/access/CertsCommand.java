@@ -26,7 +26,6 @@ import picocli.CommandLine.Parameters;
         name = "certs",
         description = {"Issue and renew TLS certificates for nodes and clients.", "Works offline."})
 public final class CertsCommand extends CommandGroup {
-    /** Creates a CA and the first node certificates. */
     @Command(
             name = "init",
             description = {
@@ -51,7 +50,6 @@ public final class CertsCommand extends CommandGroup {
         }
     }
 
-    /** Issues certificates for additional nodes. */
     @Command(name = "add", description = "Issue a certificate for another node, using the CA in DIR.")
     public static final class Add extends CliCommand {
 
@@ -93,7 +91,6 @@ public final class CertsCommand extends CommandGroup {
         }
     }
 
-    /** Issues a client certificate. */
     @Command(
             name = "client",
             description = {
@@ -139,7 +136,6 @@ public final class CertsCommand extends CommandGroup {
         }
     }
 
-    /** Reissues all node and client certificates with new keys. */
     @Command(
             name = "renew",
             description = {

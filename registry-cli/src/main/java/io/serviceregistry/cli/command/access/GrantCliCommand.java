@@ -14,7 +14,6 @@ import picocli.CommandLine.Parameters;
 /** The {@code grant} commands, which manage the permissions of callers. */
 @Command(name = "grant", description = "Manage the permissions of tokens, certificates, JWTs and anonymous callers.")
 public final class GrantCliCommand extends CommandGroup {
-    /** Replaces the permissions of a caller. */
     @Command(
             name = "set",
             description = {
@@ -41,7 +40,6 @@ public final class GrantCliCommand extends CommandGroup {
         }
     }
 
-    /** Lists all grants. */
     @Command(name = "list", description = "List all grants, including those of tokens.")
     public static final class ListAll extends CliCommand {
 
@@ -54,7 +52,6 @@ public final class GrantCliCommand extends CommandGroup {
         }
     }
 
-    /** Deletes the grant of a caller. */
     @Command(name = "revoke", description = "Revoke the grant of a caller.")
     public static final class Revoke extends CliCommand {
 

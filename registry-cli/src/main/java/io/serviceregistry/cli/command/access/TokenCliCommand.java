@@ -20,7 +20,6 @@ import picocli.CommandLine.Parameters;
 /** The {@code token} commands, which manage tokens. Secrets are generated locally, and only their hashes reach the registry. */
 @Command(name = "token", description = "Create, list and revoke tokens.")
 public final class TokenCliCommand extends CommandGroup {
-    /** Generates an operator token offline. */
     @Command(
             name = "new",
             description = {
@@ -62,7 +61,6 @@ public final class TokenCliCommand extends CommandGroup {
         }
     }
 
-    /** Creates a token with a grant. */
     @Command(
             name = "create",
             description = {
@@ -93,7 +91,6 @@ public final class TokenCliCommand extends CommandGroup {
         }
     }
 
-    /** Lists the tokens. */
     @Command(
             name = "list",
             description = {
@@ -111,7 +108,6 @@ public final class TokenCliCommand extends CommandGroup {
         }
     }
 
-    /** Revokes a token. */
     @Command(name = "revoke", description = "Revoke a token on all nodes.")
     public static final class Revoke extends CliCommand {
 

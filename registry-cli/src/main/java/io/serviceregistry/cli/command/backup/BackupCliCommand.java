@@ -33,7 +33,6 @@ import picocli.CommandLine.Parameters;
 @Command(name = "backup", description = "Save, verify and restore backups.")
 public final class BackupCliCommand extends CommandGroup {
 
-    /** Downloads a backup into a file. */
     @Command(
             name = "save",
             description = {
@@ -69,7 +68,6 @@ public final class BackupCliCommand extends CommandGroup {
         }
     }
 
-    /** Verifies the integrity of a backup file. */
     @Command(
             name = "verify",
             description = {
@@ -88,7 +86,6 @@ public final class BackupCliCommand extends CommandGroup {
         }
     }
 
-    /** Prints the metadata of a backup file. */
     @Command(
             name = "inspect",
             description = {"Verify a backup file and show its metadata.", "Works offline."})
@@ -121,7 +118,6 @@ public final class BackupCliCommand extends CommandGroup {
         }
     }
 
-    /** Initializes the data directory of a node of a new cluster from a backup. */
     @Command(
             name = "restore",
             description = {
@@ -136,7 +132,6 @@ public final class BackupCliCommand extends CommandGroup {
         }
     }
 
-    /** Replaces a node's data with a backup after the cluster has lost its quorum. */
     @Command(
             name = "recover",
             description = {
@@ -191,7 +186,6 @@ public final class BackupCliCommand extends CommandGroup {
         }
     }
 
-    /** Creates a backup from the data directory of a stopped node. */
     @Command(
             name = "salvage",
             description = {

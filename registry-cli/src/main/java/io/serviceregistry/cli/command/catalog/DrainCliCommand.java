@@ -28,7 +28,6 @@ public final class DrainCliCommand extends CliCommand {
         StatusOverrideRunner.set(session, options.request(scope.scope(), EffectiveStatus.DRAINING, session));
     }
 
-    /** The {@code undrain} command, which clears a status override. */
     @Command(
             name = "undrain",
             description = {

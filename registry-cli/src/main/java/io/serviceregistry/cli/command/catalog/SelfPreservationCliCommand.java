@@ -19,7 +19,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class SelfPreservationCliCommand extends CommandGroup {
 
-    /** Ends self-preservation for a service, so that its expired instances can be removed. */
     @Command(
             name = "release",
             description = "End self-preservation for a service whose expired instances are really down.")

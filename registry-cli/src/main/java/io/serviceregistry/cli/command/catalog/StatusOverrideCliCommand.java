@@ -26,7 +26,6 @@ import picocli.CommandLine.Option;
         })
 public final class StatusOverrideCliCommand extends CommandGroup {
 
-    /** Sets a status override. */
     @Command(
             name = "set",
             description = {
@@ -56,7 +55,6 @@ public final class StatusOverrideCliCommand extends CommandGroup {
         }
     }
 
-    /** Clears a status override. */
     @Command(
             name = "clear",
             description = {
@@ -74,7 +72,6 @@ public final class StatusOverrideCliCommand extends CommandGroup {
         }
     }
 
-    /** Lists the status overrides. */
     @Command(name = "list", description = "List the overrides of instances, services and zones.")
     public static final class ListAll extends CliCommand {
 

@@ -30,7 +30,6 @@ public abstract sealed class LocalNodeControlCommand extends CliCommand {
         session.print(WriteResultJson.empty().put("node", node.id()).put("state", state), message);
     }
 
-    /** Simulates a crash. The supervisor does not restart the node. */
     @Command(
             name = "kill",
             description = {"Kill a node with SIGKILL to simulate a crash.", "The node is not restarted automatically."})
@@ -41,7 +40,6 @@ public abstract sealed class LocalNodeControlCommand extends CliCommand {
         }
     }
 
-    /** Suspends the node's process to simulate a long pause. */
     @Command(name = "pause", description = "Pause a node with SIGSTOP to simulate a hung process.")
     public static final class Pause extends LocalNodeControlCommand {
         @Override
@@ -51,7 +49,6 @@ public abstract sealed class LocalNodeControlCommand extends CliCommand {
         }
     }
 
-    /** Resumes a paused node. */
     @Command(name = "resume", description = "Resume a paused node with SIGCONT.")
     public static final class Resume extends LocalNodeControlCommand {
         @Override
@@ -61,7 +58,6 @@ public abstract sealed class LocalNodeControlCommand extends CliCommand {
         }
     }
 
-    /** Starts a stopped node. */
     @Command(name = "start", description = "Start a stopped node and wait until it is ready.")
     public static final class Start extends LocalNodeControlCommand {
         @Mixin

@@ -18,7 +18,6 @@ import picocli.CommandLine.Parameters;
 @Command(name = "members", description = "List, add, replace and remove cluster members.")
 public final class MembersCliCommand extends CommandGroup {
 
-    /** Lists the members. */
     @Command(name = "list", description = "List the members with their addresses and current log indexes.")
     public static final class ListAll extends CliCommand {
 
@@ -60,7 +59,6 @@ public final class MembersCliCommand extends CommandGroup {
         }
     }
 
-    /** Adds a node as a voting member. */
     @Command(
             name = "add",
             description = {
@@ -105,7 +103,6 @@ public final class MembersCliCommand extends CommandGroup {
         }
     }
 
-    /** Removes and re-adds a member that has lost its data directory. */
     @Command(
             name = "replace",
             description = {
@@ -126,7 +123,6 @@ public final class MembersCliCommand extends CommandGroup {
         }
     }
 
-    /** Removes a member permanently. */
     @Command(
             name = "remove",
             description = {

@@ -73,7 +73,6 @@ public final class CliInvocationContext {
         print(json, () -> terminal().print(line));
     }
 
-    /** Prints a message to standard error, except in JSON mode. */
     public void noticeUnlessJson(String message) {
         if (!isJson()) {
             terminal().notice(message);
@@ -134,7 +133,6 @@ public final class CliInvocationContext {
                 .build();
     }
 
-    /** Returns the nodes that {@link #client()} uses. */
     private List<String> addressesForOneCall() {
         return new NodeAddressResolver(context, this).running();
     }
@@ -154,7 +152,6 @@ public final class CliInvocationContext {
         return builder(addresses, credentials).attemptTimeout(options.timeout()).build();
     }
 
-    /** Returns the resolver that selects the TLS settings and the token for a set of nodes. */
     public CredentialsResolver credentialsResolver() {
         return credentialsResolver;
     }

@@ -43,7 +43,6 @@ final class NodeAddressResolver {
         return findExplicit().orElseGet(() -> localCluster().spec().grpcAddresses());
     }
 
-    /** Returns the addresses from {@code --address} or {@code REGISTRY_ADDRESSES}, or empty if neither is set. */
     Optional<List<String>> findExplicit() {
         List<String> option = session.options().addresses();
         return Optional.of(option)

@@ -45,7 +45,6 @@ public record PagedListing<T>(List<T> items, AnswerHeader header) {
         });
     }
 
-    /** Returns the line that names the revision and the node of the result. */
     public String footer() {
         return "revision " + header.revision() + ", from " + ServiceFormatter.source(header);
     }

@@ -39,7 +39,6 @@ public class ComposeProjectOptions {
         return nodes;
     }
 
-    /** Returns these options as arguments for Docker Compose. */
     public final List<String> composeArguments() {
         List<String> options = new ArrayList<>();
         files.forEach(file -> options.addAll(List.of("--file", file.toString())));

@@ -45,7 +45,6 @@ public final class ConsistencyOptions {
         }
     }
 
-    /** Parses {@code linearizable}, {@code local} or {@code at-least=REV}. */
     static final class Converter implements ITypeConverter<ReadOptions> {
         private static final String AT_LEAST = "at-least=";
 

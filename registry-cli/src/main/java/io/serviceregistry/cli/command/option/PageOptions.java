@@ -17,7 +17,6 @@ public final class PageOptions {
             description = "Fetch the next page, using the next_page_token from the previous JSON output.")
     private String token = "";
 
-    /** Returns the query with the limit and the page token applied. */
     public ServiceQuery applyTo(ServiceQuery query) {
         return query.withLimit(limit).withPageToken(token);
     }

@@ -18,7 +18,6 @@ public final class PreferredZoneOptions {
             description = "Minimum number of healthy instances that the preferred zone must have. Default: 1.")
     private int minInZone = 1;
 
-    /** Returns the query with the zone preference applied. */
     public ServiceQuery applyTo(ServiceQuery query) {
         return query.withPreferredZone(zone, minInZone);
     }

@@ -36,14 +36,12 @@ public final class AccessControlJson {
         return json;
     }
 
-    /** Returns the output of {@code whoami}. */
     public static ObjectNode identity(Identity identity) {
         ObjectNode json = putStrings(WriteResultJson.empty(), "names", identity.names());
         return putStrings(json, "rules", identity.rules())
                 .put("access", AccessControlFormatter.modeName(identity.mode()));
     }
 
-    /** Returns the output of {@code history}. */
     public static ObjectNode history(String namespace, String service, List<HistoryEntry> entries, boolean more) {
         ObjectNode json = WriteResultJson.empty()
                 .put("namespace", namespace)

@@ -12,7 +12,6 @@ import java.util.List;
 public final class CertsJson {
     private CertsJson() {}
 
-    /** Returns the output of any {@code certs} command. */
     public static ObjectNode of(CertsFolder folder, List<NodeCertificate> issued, List<ClientCertificate> clients) {
         ObjectNode json = WriteResultJson.empty().put("ca", folder.roots().toString());
         ArrayNode nodes = json.putArray("nodes");

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class InstanceJson {
     private InstanceJson() {}
 
-    /** Returns the JSON object for an instance. */
     public static ObjectNode of(Instance instance) {
         InstanceSpec spec = instance.spec();
         ObjectNode json = JsonNodeFactory.instance.objectNode();
@@ -56,7 +55,6 @@ public final class InstanceJson {
         return endpoints;
     }
 
-    /** Returns the JSON array of an instance's health checks. */
     public static ArrayNode checks(InstanceSpec spec) {
         ArrayNode checks = JsonNodeFactory.instance.arrayNode();
         for (Check check : spec.checks()) {

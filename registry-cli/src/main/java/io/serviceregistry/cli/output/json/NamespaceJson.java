@@ -10,7 +10,6 @@ import java.util.List;
 public final class NamespaceJson {
     private NamespaceJson() {}
 
-    /** Returns the output of {@code namespaces}. */
     public static ObjectNode of(AnswerHeader header, List<NamespaceSummary> summaries) {
         ObjectNode json = ServiceJson.putHeader(WriteResultJson.empty(), header);
         ArrayNode namespaces = json.putArray("namespaces");

@@ -25,7 +25,6 @@ public final class StatusOverrideJson {
         return json;
     }
 
-    /** Returns the JSON object for an override, or null if the override is null. */
     static @Nullable ObjectNode of(@Nullable StatusOverride override) {
         if (override == null) {
             return null;

@@ -36,7 +36,6 @@ public final class WriteResultJson {
         return json;
     }
 
-    /** Returns an empty JSON object for the caller to fill. */
     public static ObjectNode empty() {
         return JsonNodeFactory.instance.objectNode();
     }

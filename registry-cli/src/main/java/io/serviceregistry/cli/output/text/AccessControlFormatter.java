@@ -57,7 +57,6 @@ public final class AccessControlFormatter {
                 + rules(grant.rules());
     }
 
-    /** Returns a table with one row per grant. */
     public static TextTable grants(List<Grant> grants, long registryTimeMillis) {
         TextTable table = new TextTable("WHO", "RULES", "ENDS", "NOTE");
         for (Grant grant : grants) {
@@ -79,7 +78,6 @@ public final class AccessControlFormatter {
                         modeName(identity.mode()));
     }
 
-    /** Returns a table with one row per change. */
     public static TextTable history(List<HistoryEntry> entries) {
         TextTable table = new TextTable("WHEN", "REVISION", "INSTANCE", "CHANGE", "BY", "FROM", "DETAIL");
         for (HistoryEntry entry : entries) {

@@ -11,7 +11,6 @@ import java.util.List;
 public final class CertificateFormatter {
     private CertificateFormatter() {}
 
-    /** Returns a table with one row per node certificate. */
     public static TextTable table(List<NodeCertificate> issued) {
         TextTable table = new TextTable("NODE", "CLUSTER", "EXPIRES", "HOSTS");
         for (NodeCertificate certificate : issued) {
@@ -38,7 +37,6 @@ public final class CertificateFormatter {
                 "Clients need " + folder.roots() + ". Keep " + folder.caKey() + " secret.");
     }
 
-    /** Returns a table with one row per client certificate. */
     public static TextTable clients(CertsFolder folder, List<ClientCertificate> issued) {
         TextTable table = new TextTable("CLIENT", "EXPIRES", "CERT", "KEY");
         for (ClientCertificate client : issued) {

@@ -17,7 +17,6 @@ import java.util.List;
 public final class ClusterStatusFormatter {
     private ClusterStatusFormatter() {}
 
-    /** Returns a table with one row per member. */
     public static TextTable table(ClusterStatusReport report) {
         TextTable table = new TextTable(
                 "NODE", "ROLE", "HEALTHY", "GRPC", "PEER", "REVISION", "LOG INDEX", "DIGEST", "AGREED AT", "LEVEL");

@@ -24,7 +24,6 @@ public final class InstanceFormatter {
 
     private InstanceFormatter() {}
 
-    /** Returns a table with one row per instance. */
     public static TextTable table(List<Instance> instances) {
         TextTable table =
                 new TextTable("ID", "STATUS", "ENDPOINT", "ZONE", "WEIGHT", "TAGS", "LEASE", "REMAINING", "LAPSES");

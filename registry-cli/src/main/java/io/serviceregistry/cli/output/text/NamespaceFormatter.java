@@ -10,7 +10,6 @@ import java.util.List;
 public final class NamespaceFormatter {
     private NamespaceFormatter() {}
 
-    /** Returns a table with one row per namespace. */
     public static TextTable table(List<NamespaceSummary> namespaces) {
         TextTable table = new TextTable("NAMESPACE", "SERVICES", "NOT HEALTHY", "HELD", "HEALTHY", "TOTAL");
         for (NamespaceSummary each : namespaces) {

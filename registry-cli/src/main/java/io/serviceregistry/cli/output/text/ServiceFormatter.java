@@ -62,7 +62,6 @@ public final class ServiceFormatter {
         return "No instances of " + found.service() + ": " + why + ".";
     }
 
-    /** Returns a table with one row per service. */
     public static TextTable services(List<ServiceSummary> services) {
         TextTable table = new TextTable("SERVICE", "HEALTHY", "TOTAL", "STATUS", "REVISION");
         for (ServiceSummary service : services) {

@@ -14,7 +14,6 @@ import java.util.List;
 public final class StatusOverrideFormatter {
     private StatusOverrideFormatter() {}
 
-    /** Returns a table with one row per override. */
     public static TextTable table(List<StatusOverride> overrides, long registryTimeMillis) {
         TextTable table = new TextTable("SCOPE", "STATUS", "OWNER", "ENDS", "REASON");
         for (StatusOverride override : overrides) {
