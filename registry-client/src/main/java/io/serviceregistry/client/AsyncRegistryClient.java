@@ -1,28 +1,19 @@
 package io.serviceregistry.client;
 
+import static io.serviceregistry.client.internal.model.ClientResponseMapper.header;
+
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.model.ClientAccessMapper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.proto.v1.AddMemberRequest;
-import io.serviceregistry.proto.v1.AddMemberResponse;
-import io.serviceregistry.proto.v1.ClearOverrideResponse;
-import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.ReleaseHoldRequest;
-import io.serviceregistry.proto.v1.ReleaseHoldResponse;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
-import io.serviceregistry.proto.v1.RemoveMemberResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.ReplaceMemberRequest;
-import io.serviceregistry.proto.v1.ReplaceMemberResponse;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
-import io.serviceregistry.proto.v1.RevokeGrantResponse;
-import io.serviceregistry.proto.v1.SetAccessModeResponse;
-import io.serviceregistry.proto.v1.SetGrantResponse;
-import io.serviceregistry.proto.v1.SetOverrideResponse;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
-import io.serviceregistry.proto.v1.TransferLeadershipResponse;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
@@ -57,8 +48,7 @@ public final class AsyncRegistryClient {
 
     /** Renews up to 10,000 leases, and returns a separate result for each. */
     public CompletableFuture<Renewals> renew(Collection<Long> leaseIds) {
-        RenewRequest request =
-                RenewRequest.newBuilder().addAllLeaseIds(leaseIds).build();
+        var request = RenewRequest.newBuilder().addAllLeaseIds(leaseIds).build();
         return calls().renew(request).thenApply(ClientResponseMapper::renewals);
     }
 
@@ -71,15 +61,13 @@ public final class AsyncRegistryClient {
     public CompletableFuture<UpdateAnswer> reportCheck(
             InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
         return calls().reportCheck(ClientRequestMapper.reportCheck(key, leaseId, name, status, output))
-                .thenApply(answer -> new UpdateAnswer(
-                        ClientResponseMapper.header(answer.getHeader()), answer.getModifiedRevision()));
+                .thenApply(answer -> new UpdateAnswer(header(answer.getHeader()), answer.getModifiedRevision()));
     }
 
     /** Deregisters an instance. A lease id of 0 matches any lease. */
     public CompletableFuture<AnswerHeader> deregister(InstanceKey key, long leaseId) {
         return calls().deregister(ClientRequestMapper.deregister(key, leaseId))
-                .thenApply(DeregisterResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+                .thenApply(response -> header(response.getHeader()));
     }
 
     /** Returns the instances of a service that match the query. */
@@ -122,8 +110,7 @@ public final class AsyncRegistryClient {
     /** Sets or replaces the status override of an instance, a service or a zone. */
     public CompletableFuture<AnswerHeader> setOverride(OverrideRequest override) {
         return calls().setOverride(ClientRequestMapper.setOverride(override))
-                .thenApply(SetOverrideResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+                .thenApply(response -> header(response.getHeader()));
     }
 
     /** Sets or replaces a status override, and returns the number of registered instances in its scope. */
@@ -139,8 +126,7 @@ public final class AsyncRegistryClient {
     /** Removes the status override of an instance, a service or a zone. */
     public CompletableFuture<AnswerHeader> clearOverride(OverrideScope scope) {
         return calls().clearOverride(ClientRequestMapper.clearOverride(scope))
-                .thenApply(ClearOverrideResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+                .thenApply(response -> header(response.getHeader()));
     }
 
     /** Returns one page of the active status overrides. */
@@ -151,10 +137,8 @@ public final class AsyncRegistryClient {
 
     /** Ends self-preservation for a service, so that its expired instances no longer count as healthy. */
     public CompletableFuture<AnswerHeader> releaseHold(String namespace, String service) {
-        return calls().releaseHold(
-                        ReleaseHoldRequest.newBuilder().setNamespace(namespace).setService(service))
-                .thenApply(ReleaseHoldResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+        var request = ReleaseHoldRequest.newBuilder().setNamespace(namespace).setService(service);
+        return calls().releaseHold(request).thenApply(response -> header(response.getHeader()));
     }
 
     /**
@@ -162,15 +146,14 @@ public final class AsyncRegistryClient {
      * still be added, and it is safe to retry.
      */
     public CompletableFuture<AnswerHeader> addMember(NewMember member) {
-        return calls().addMember(AddMemberRequest.newBuilder()
-                        .setNodeId(member.nodeId())
-                        .setGrpcAddress(member.grpcAddress())
-                        .setPeerAddress(member.peerAddress())
-                        .setRaftAddress(member.raftAddress())
-                        .setHttpAddress(member.httpAddress())
-                        .build())
-                .thenApply(AddMemberResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+        AddMemberRequest request = AddMemberRequest.newBuilder()
+                .setNodeId(member.nodeId())
+                .setGrpcAddress(member.grpcAddress())
+                .setPeerAddress(member.peerAddress())
+                .setRaftAddress(member.raftAddress())
+                .setHttpAddress(member.httpAddress())
+                .build();
+        return calls().addMember(request).thenApply(response -> header(response.getHeader()));
     }
 
     /**
@@ -178,27 +161,20 @@ public final class AsyncRegistryClient {
      * with {@link ErrorReason#NO_LEADER}, which is safe to retry.
      */
     public CompletableFuture<AnswerHeader> removeMember(String nodeId) {
-        return calls().removeMember(
-                        RemoveMemberRequest.newBuilder().setNodeId(nodeId).build())
-                .thenApply(RemoveMemberResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+        var request = RemoveMemberRequest.newBuilder().setNodeId(nodeId).build();
+        return calls().removeMember(request).thenApply(response -> header(response.getHeader()));
     }
 
     /** Replaces the lost disk of a member; see {@link RegistryClient#replaceMember}. */
     public CompletableFuture<AnswerHeader> replaceMember(String nodeId) {
-        return calls().replaceMember(
-                        ReplaceMemberRequest.newBuilder().setNodeId(nodeId).build())
-                .thenApply(ReplaceMemberResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+        var request = ReplaceMemberRequest.newBuilder().setNodeId(nodeId).build();
+        return calls().replaceMember(request).thenApply(response -> header(response.getHeader()));
     }
 
     /** Transfers Raft leadership to the given node, or to any other node if {@code nodeId} is empty. */
     public CompletableFuture<AnswerHeader> transferLeadership(String nodeId) {
-        TransferLeadershipRequest request =
-                TransferLeadershipRequest.newBuilder().setNodeId(nodeId).build();
-        return calls().transferLeadership(request)
-                .thenApply(TransferLeadershipResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+        var request = TransferLeadershipRequest.newBuilder().setNodeId(nodeId).build();
+        return calls().transferLeadership(request).thenApply(response -> header(response.getHeader()));
     }
 
     /** Returns the authenticated identity of this client and its permissions. */
@@ -208,16 +184,13 @@ public final class AsyncRegistryClient {
 
     /** Creates or replaces the grant that defines the permissions of one principal. */
     public CompletableFuture<AnswerHeader> setGrant(GrantRequest grant) {
-        return calls().setGrant(ClientAccessMapper.setGrant(grant))
-                .thenApply(SetGrantResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+        return calls().setGrant(ClientAccessMapper.setGrant(grant)).thenApply(response -> header(response.getHeader()));
     }
 
     /** Revokes the grant of a principal. Revoking the grant of a token also invalidates the token. */
     public CompletableFuture<AnswerHeader> revokeGrant(String who) {
         return calls().revokeGrant(RevokeGrantRequest.newBuilder().setWho(who))
-                .thenApply(RevokeGrantResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+                .thenApply(response -> header(response.getHeader()));
     }
 
     /** Returns one page of the permission grants. An empty page token requests the first page. */
@@ -229,8 +202,7 @@ public final class AsyncRegistryClient {
     /** Enables or disables the enforcement of access control for the cluster. */
     public CompletableFuture<AnswerHeader> setAccessMode(AccessMode mode) {
         return calls().setAccessMode(ClientAccessMapper.setAccessMode(mode))
-                .thenApply(SetAccessModeResponse::getHeader)
-                .thenApply(ClientResponseMapper::header);
+                .thenApply(response -> header(response.getHeader()));
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Describes how the cluster checks the health of an instance's endpoint over TCP, HTTP or gRPC. Components that are empty or zero take the
@@ -88,172 +89,52 @@ public record Probe(
 
     /** Returns a copy of this probe that targets the endpoint with the given name. */
     public Probe withEndpoint(String endpoint) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.endpoint = endpoint);
     }
 
     /** Returns a copy of this probe with the given HTTP method. */
     public Probe withMethod(String method) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.method = method);
     }
 
     /** Returns a copy of this probe with the given request headers. */
     public Probe withHeaders(Map<String, String> headers) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.headers = headers);
     }
 
     /** Returns a copy of this probe that passes only for the given HTTP status codes. */
     public Probe withStatuses(List<Integer> statuses) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.statuses = statuses);
     }
 
     /** Returns a copy of this probe that passes only if the response body contains the given text. */
     public Probe withBodyContains(String bodyContains) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.bodyContains = bodyContains);
     }
 
     /** Returns a copy of this probe that skips TLS certificate verification if {@code skipVerify} is true. */
     public Probe withSkipVerify(boolean skipVerify) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.skipVerify = skipVerify);
     }
 
     /** Returns a copy of this probe that runs at the given interval. */
     public Probe withInterval(Duration interval) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.interval = interval);
     }
 
     /** Returns a copy of this probe that fails if it takes longer than the given timeout. */
     public Probe withTimeout(Duration timeout) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.timeout = timeout);
     }
 
     /** Returns a copy of this probe whose check passes after the given number of consecutive successes. */
     public Probe withSuccesses(int successes) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.successes = successes);
     }
 
     /** Returns a copy of this probe whose check becomes critical after the given number of consecutive failures. */
     public Probe withFailures(int failures) {
-        return new Probe(
-                kind,
-                endpoint,
-                path,
-                method,
-                headers,
-                statuses,
-                bodyContains,
-                skipVerify,
-                interval,
-                timeout,
-                successes,
-                failures);
+        return with(copy -> copy.failures = failures);
     }
 
     /** Returns a description that omits header values, because they may be secrets. */
@@ -273,5 +154,36 @@ public record Probe(
                         timeout,
                         successes,
                         failures);
+    }
+
+    private Probe with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
+        return new Probe(
+                kind,
+                copy.endpoint,
+                path,
+                copy.method,
+                copy.headers,
+                copy.statuses,
+                copy.bodyContains,
+                copy.skipVerify,
+                copy.interval,
+                copy.timeout,
+                copy.successes,
+                copy.failures);
+    }
+
+    private final class Copy {
+        String endpoint = Probe.this.endpoint;
+        String method = Probe.this.method;
+        Map<String, String> headers = Probe.this.headers;
+        List<Integer> statuses = Probe.this.statuses;
+        String bodyContains = Probe.this.bodyContains;
+        boolean skipVerify = Probe.this.skipVerify;
+        Duration interval = Probe.this.interval;
+        Duration timeout = Probe.this.timeout;
+        int successes = Probe.this.successes;
+        int failures = Probe.this.failures;
     }
 }

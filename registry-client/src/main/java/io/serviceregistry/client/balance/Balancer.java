@@ -90,7 +90,9 @@ public final class Balancer {
             return choose();
         }
         CachedCandidates list = currentCandidates();
-        List<Candidate> left = list.candidatesExcept(tried);
+        List<Candidate> left = list.candidates().stream()
+                .filter(candidate -> !tried.contains(candidate.instance().key()))
+                .toList();
         if (left.isEmpty()) {
             left = untried(list.selections().get(0).instances(), tried);
         }

@@ -1,9 +1,7 @@
 package io.serviceregistry.client.balance;
 
-import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ServiceSnapshot;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +23,5 @@ record CachedCandidates(
 
     boolean isCurrent(ServiceSnapshot current, long currentEpoch) {
         return snapshot == current && epoch == currentEpoch;
-    }
-
-    List<Candidate> candidatesExcept(Set<InstanceKey> tried) {
-        return candidates.stream()
-                .filter(candidate -> !tried.contains(candidate.instance().key()))
-                .toList();
     }
 }

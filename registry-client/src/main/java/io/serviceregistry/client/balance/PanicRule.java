@@ -33,6 +33,8 @@ public record PanicRule(double below) implements Stage {
     /** The default rule, which enters panic mode only if no instance is healthy. */
     public static final PanicRule DEFAULT = new PanicRule(0);
 
+    private static final int MAX_LOAD_FACTOR = 4;
+
     public PanicRule {
         if (!(below >= 0 && below <= 1)) {
             throw new IllegalArgumentException("below: " + below + " (expected: 0..1)");
@@ -86,12 +88,25 @@ public record PanicRule(double below) implements Stage {
     }
 
     private static Selection healthy(List<Instance> all, List<Instance> healthy, int callable) {
-        List<Instance> called = LiveLeasePreference.of(healthy);
+        List<Instance> called = preferLiveLeases(healthy);
         int last = healthy.size() - called.size();
         return new Selection(
                 called,
                 HEALTHY,
                 healthy.size() + " healthy, " + callable + " eligible, " + all.size() + " known"
                         + (last == 0 ? "" : ", " + last + " expired and used as a last resort"));
+    }
+
+    /**
+     * Prefers instances with a valid lease while a service is in self-preservation. The registry then reports expired instances as healthy,
+     * because a network failure is the likely cause, but some of them may really be dead.
+     *
+     * <p>Only instances with a valid lease are called if each then gets at most {@value #MAX_LOAD_FACTOR} times its normal load, that is,
+     * if they are at least a quarter of the healthy ones. Otherwise all are called, so that a few survivors are not overloaded.
+     */
+    private static List<Instance> preferLiveLeases(List<Instance> healthy) {
+        List<Instance> live =
+                healthy.stream().filter(instance -> !instance.held()).toList();
+        return live.size() * MAX_LOAD_FACTOR >= healthy.size() ? live : healthy;
     }
 }

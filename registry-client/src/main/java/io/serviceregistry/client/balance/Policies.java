@@ -1,6 +1,7 @@
 package io.serviceregistry.client.balance;
 
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -24,7 +25,11 @@ public final class Policies {
 
     /** Returns a {@linkplain #roundRobin() round-robin policy} that draws its starting position from the given generator. */
     public static PickPolicy roundRobin(RandomGenerator random) {
-        return candidates -> new RoundRobinPicker(candidates, random.nextInt(candidates.size()));
+        return candidates -> {
+            // All threads share the counter, which does not overflow for centuries at a billion calls per second.
+            AtomicLong next = new AtomicLong(random.nextInt(candidates.size()));
+            return () -> candidates.get((int) (next.getAndIncrement() % candidates.size()));
+        };
     }
 
     /** Returns a policy that picks a candidate uniformly at random, ignoring weights. */

@@ -3,6 +3,7 @@ package io.serviceregistry.client.grpc;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ViewQuery;
 import java.net.URI;
+import java.util.List;
 
 /** A parsed gRPC channel target: {@code registry:///service} or {@code registry:///namespace/service}. */
 record RegistryTarget(String namespace, String service) {
@@ -23,10 +24,8 @@ record RegistryTarget(String namespace, String service) {
             throw new IllegalArgumentException("target: " + target + ' ' + FORM);
         }
         String[] names = path.substring(1).split("/", -1);
-        for (String name : names) {
-            if (name.isEmpty() || names.length > 2) {
-                throw new IllegalArgumentException("target: " + target + ' ' + FORM);
-            }
+        if (names.length > 2 || List.of(names).contains("")) {
+            throw new IllegalArgumentException("target: " + target + ' ' + FORM);
         }
         return names.length == 1
                 ? new RegistryTarget(InstanceKey.DEFAULT_NAMESPACE, names[0])

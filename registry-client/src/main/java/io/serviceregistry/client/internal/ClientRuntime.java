@@ -119,29 +119,20 @@ public final class ClientRuntime implements AutoCloseable {
         });
         LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, selector::ring, random);
         streams.deliverTo(renewer);
-        registrationEnvironment = new RegistrationDependencies(
-                scheduler, calls, renewer, new Backoff(REGISTRATION_BACKOFF, random), InstantSource.system(), notifier);
+        Backoff backoff = new Backoff(REGISTRATION_BACKOFF, random);
+        InstantSource wallClock = InstantSource.system();
+        registrationEnvironment = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, notifier);
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
         if (config.learnMembers()) {
-            selector.setListener(new MemberDiscovery(
-                    config.addresses(),
-                    selector,
-                    new GrpcClusterMemberLister(calls, channels, callbacks),
-                    scheduler,
-                    random));
+            var members = new GrpcClusterMemberLister(calls, channels, callbacks);
+            selector.setListener(new MemberDiscovery(config.addresses(), selector, members, scheduler, random));
         }
         // Watches get their own thread, so that a large snapshot does not delay lease renewals.
         watcher = new DaemonScheduler(config.name() + "-watcher");
         watchStreams = new CountingWatchStreams(new SharedWatchStreams(new GrpcWatchStreams(channels, watcher)));
         watchEnvironment = new WatchDependencies(
-                watcher,
-                watchStreams,
-                selector,
-                new Backoff(REGISTRATION_BACKOFF, random),
-                InstantSource.system(),
-                watches::remove,
-                channels::credentialChanges);
-        viewEnvironment = new LiveServiceView.Environment(watcher, watchEnvironment, notifier, InstantSource.system());
+                watcher, watchStreams, selector, backoff, wallClock, watches::remove, channels::credentialChanges);
+        viewEnvironment = new LiveServiceView.Environment(watcher, watchEnvironment, notifier, wallClock);
         // TLS reloads get their own thread too, in case the disk hangs. It starts with its first task.
         tlsReloader = new DaemonScheduler(config.name() + "-roots");
         if (tls != null && tls.mayChange()) {

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceView;
+import io.serviceregistry.client.ViewQuery;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -24,13 +25,8 @@ public final class ServiceViewMetrics implements MeterBinder, AutoCloseable {
     /** Creates a binder for the metrics of a view that the given client opened. */
     public ServiceViewMetrics(RegistryClient client, ServiceView view) {
         this.view = view;
-        this.tags = Tags.of(
-                "client",
-                client.name(),
-                "namespace",
-                view.query().namespace(),
-                "service",
-                view.query().service());
+        ViewQuery query = view.query();
+        this.tags = Tags.of("client", client.name(), "namespace", query.namespace(), "service", query.service());
     }
 
     /** Registers the view's meters. Has no effect if they are already bound to this meter registry. */

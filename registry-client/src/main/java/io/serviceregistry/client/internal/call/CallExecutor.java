@@ -30,13 +30,13 @@ public final class CallExecutor implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(CallExecutor.class);
 
-    private final NodeTransport transport;
-    private final NodeSelector selector;
+    final NodeTransport transport;
+    final NodeSelector selector;
     private final SerialScheduler scheduler;
     private final Executor executor;
-    private final Backoff backoff;
-    private final RetryBudget budget;
-    private final RegistryTimeTracker registryTime;
+    final Backoff backoff;
+    final RetryBudget budget;
+    final RegistryTimeTracker registryTime;
     private final Set<RetryingCall<?, ?>> inFlight = ConcurrentHashMap.newKeySet();
     private final RpcCounters counts = new RpcCounters();
     private final List<CallObserver> observers = new CopyOnWriteArrayList<>();
@@ -68,7 +68,7 @@ public final class CallExecutor implements AutoCloseable {
         // Return the dependent future, so that the counters are updated before the caller sees the result.
         CompletableFuture<R> result = attempts.result().whenComplete((response, error) -> {
             inFlight.remove(attempts);
-            RegistryException failure = asFailure(error);
+            RegistryException failure = error == null ? null : GrpcExceptionMapper.asRegistryException(error);
             counted.recordResult(failure);
             for (CallObserver observer : observers) {
                 notifyObserver(observer, call.name(), failure, startedNanos);
@@ -117,26 +117,6 @@ public final class CallExecutor implements AutoCloseable {
         return closed;
     }
 
-    NodeTransport transport() {
-        return transport;
-    }
-
-    NodeSelector selector() {
-        return selector;
-    }
-
-    RegistryTimeTracker registryTime() {
-        return registryTime;
-    }
-
-    RetryBudget budget() {
-        return budget;
-    }
-
-    Backoff backoff() {
-        return backoff;
-    }
-
     long nowNanos() {
         return scheduler.nowNanos();
     }
@@ -147,9 +127,8 @@ public final class CallExecutor implements AutoCloseable {
                 executor.execute(attempt);
             } catch (RuntimeException | Error e) {
                 log.warn("Failed to get a thread to retry a call; trying again later: {}", e.toString());
-                retryAfter(
-                        RecoveringScheduler.RETRY_DELAY_NANOS,
-                        attempt); // the scheduler drops this task if the client is closed
+                // The scheduler drops this task if the client is closed.
+                retryAfter(RecoveringScheduler.RETRY_DELAY_NANOS, attempt);
             }
         });
     }
@@ -161,13 +140,6 @@ public final class CallExecutor implements AutoCloseable {
         } catch (RuntimeException e) {
             log.error("A call observer threw an exception", e); // an observer's bug must not fail the call
         }
-    }
-
-    private static @Nullable RegistryException asFailure(@Nullable Throwable error) {
-        if (error == null) {
-            return null;
-        }
-        return error instanceof RegistryException known ? known : GrpcExceptionMapper.clientBug(error);
     }
 
     static RegistryException abandoned(String context, boolean maybeApplied) {

@@ -38,6 +38,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** Converts gRPC errors to the client's public exceptions, and classifies them for retries. */
@@ -180,9 +181,19 @@ public final class GrpcExceptionMapper {
     }
 
     /** Wraps an unexpected exception from this library itself. The outcome of the call is indeterminate. */
-    public static RegistryException clientBug(Throwable cause) {
+    static RegistryException clientBug(Throwable cause) {
         ErrorDetails details = new ErrorDetails(ErrorReason.UNRECOGNIZED, Outcome.INDETERMINATE, false, Map.of());
         return exception(details, "the client failed: " + cause, cause);
+    }
+
+    /** Returns the failure of a future as a public exception. Any other exception is a {@linkplain #clientBug bug}. */
+    public static RegistryException asRegistryException(Throwable thrown) {
+        Throwable cause = unwrap(thrown);
+        return cause instanceof RegistryException known ? known : clientBug(cause);
+    }
+
+    static Throwable unwrap(Throwable thrown) {
+        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
     }
 
     /** Returns the retry delay that the node requested, or zero if it requested none. */

@@ -42,24 +42,16 @@ public final class NodeSelector {
 
     /** Notified when a node responds or fails. Called on any thread, and must return quickly. */
     public interface HealthListener {
-        void onNodeResponse();
+        default void onNodeResponse() {}
 
         /** Called when a node did not respond or reported that it cannot serve requests. */
-        void onNodeFailure();
+        default void onNodeFailure() {}
     }
-
-    private static final HealthListener NO_LISTENER = new HealthListener() {
-        @Override
-        public void onNodeResponse() {}
-
-        @Override
-        public void onNodeFailure() {}
-    };
 
     private final Map<String, Penalty> penalties = new HashMap<>();
     private final LeaderTracker leaderTracker = new LeaderTracker();
     private volatile List<String> ring; // never empty; immutable
-    private volatile HealthListener listener = NO_LISTENER;
+    private volatile HealthListener listener = new HealthListener() {};
     private String sticky; // the preferred node; always in the ring
 
     private static final class Penalty {
@@ -161,8 +153,7 @@ public final class NodeSelector {
         if (!penalty.wrongAddress) {
             penalty.wrongAddress = true;
             log.warn(
-                    "The server at {} is not a registry node and will be tried last; check that this is a"
-                            + " gRPC address",
+                    "The server at {} is not a registry node and will be tried last; check that this is a gRPC address",
                     address);
         }
         moveAwayFrom(address);

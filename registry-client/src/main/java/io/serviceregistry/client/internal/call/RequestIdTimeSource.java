@@ -31,11 +31,10 @@ final class RequestIdTimeSource {
     /** Returns the timestamp for a request. The future completes well before the request's deadline and never fails. */
     CompletableFuture<Long> stamp(CallTimeLimits limits) {
         long now = caller.nowNanos();
-        if (caller.registryTime().isFresh(now)) {
-            return CompletableFuture.completedFuture(caller.registryTime().stampMillis(now));
+        if (caller.registryTime.isFresh(now)) {
+            return CompletableFuture.completedFuture(caller.registryTime.stampMillis(now));
         }
-        return queryTime(limits, now)
-                .handle((response, error) -> caller.registryTime().stampMillis(caller.nowNanos()));
+        return queryTime(limits, now).handle((response, error) -> caller.registryTime.stampMillis(caller.nowNanos()));
     }
 
     /** Returns a Status call. Its response confirms the registry time only if the node is ready. */

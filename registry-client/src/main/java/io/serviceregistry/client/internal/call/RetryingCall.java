@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +81,7 @@ final class RetryingCall<Q, R> {
     /** Sends the request. An exception from the transport fails only this attempt, and the next one goes to another node. */
     private CompletableFuture<R> send(String address, long timeoutNanos) {
         try {
-            return caller.transport().send(address, call.method(), call.request(), timeoutNanos);
+            return caller.transport.send(address, call.method(), call.request(), timeoutNanos);
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -103,17 +102,16 @@ final class RetryingCall<Q, R> {
         if (pinned != null) {
             return pinned;
         }
-        if (tried.size() >= caller.selector().ring().size()) {
+        if (tried.size() >= caller.selector.ring().size()) {
             tried.clear(); // all nodes were tried: start a new round
         }
-        String address = caller.selector().pick(call.kind() != CallRetrySafety.READ, tried, nowNanos);
+        String address = caller.selector.pick(call.kind() != CallRetrySafety.READ, tried, nowNanos);
         tried.add(address);
         return address;
     }
 
     private boolean hasUntriedNodes() {
-        return call.pinnedTo() == null
-                && tried.size() < caller.selector().ring().size();
+        return call.pinnedTo() == null && tried.size() < caller.selector.ring().size();
     }
 
     private void succeeded(String address, R answer) {
@@ -123,9 +121,9 @@ final class RetryingCall<Q, R> {
             return;
         }
         caller.recordLastFailure(null);
-        caller.selector().markHealthy(address);
-        caller.selector().observeHeader(address, call.header().apply(answer));
-        caller.registryTime().observe(call.header().apply(answer), upToDate, caller.nowNanos());
+        caller.selector.markHealthy(address);
+        caller.selector.observeHeader(address, call.header().apply(answer));
+        caller.registryTime.observe(call.header().apply(answer), upToDate, caller.nowNanos());
         result.complete(answer);
     }
 
@@ -140,17 +138,17 @@ final class RetryingCall<Q, R> {
         caller.recordLastFailure(GrpcExceptionMapper.isDefinitive(error) ? null : error);
         boolean notANode = GrpcExceptionMapper.isNotARegistryNode(failure);
         if (notANode) {
-            caller.selector().markWrongAddress(address);
+            caller.selector.markWrongAddress(address);
         } else if (GrpcExceptionMapper.isNodeUnhealthy(error)) {
-            caller.selector().markFailed(address, now);
+            caller.selector.markFailed(address, now);
         } else {
-            caller.selector().markHealthy(address);
+            caller.selector.markHealthy(address);
         }
         maybeApplied |= error.outcome() == Outcome.INDETERMINATE;
         failures++;
         boolean enough = call.pinnedTo() != null
                 ? notANode || failures >= MAX_ATTEMPTS_AT_ONE_NODE
-                : notANode && !caller.selector().mayFindNode();
+                : notANode && !caller.selector.mayFindNode();
         if (failure.getCause() instanceof TlsFailure tls) {
             tlsError = error;
             if (tls.isCertain()) {
@@ -168,14 +166,14 @@ final class RetryingCall<Q, R> {
         boolean elsewhere = GrpcExceptionMapper.isNodeSpecific(error) && hasUntriedNodes();
         long retryAfterNanos =
                 elsewhere ? 0 : GrpcExceptionMapper.retryDelay(failure).toNanos();
-        long backoff = retryAfterNanos + caller.backoff().delayNanos(failures);
+        long backoff = retryAfterNanos + caller.backoff.delayNanos(failures);
         // The first retry needs no token from the retry budget: if a node is lost, all its calls move to other nodes at
         // once, which does not increase the total load.
         boolean free = failures == 1;
-        long wait = free ? backoff : Math.max(backoff, caller.budget().reserve(now));
+        long wait = free ? backoff : Math.max(backoff, caller.budget.reserve(now));
         if (now + wait - limits.deadlineAtNanos() >= 0) {
             if (!free) {
-                caller.budget().refund();
+                caller.budget.refund();
             }
             failCall(error);
             return;
@@ -188,8 +186,7 @@ final class RetryingCall<Q, R> {
      * failure of an earlier connection.
      */
     private boolean tlsFailsOnAllNodes() {
-        return failures >= MAX_ATTEMPTS_AT_ONE_NODE
-                && rejectedByTls.containsAll(caller.selector().ring());
+        return failures >= MAX_ATTEMPTS_AT_ONE_NODE && rejectedByTls.containsAll(caller.selector.ring());
     }
 
     private RegistryException asException(String address, AttemptFailure failure, long nowNanos) {
@@ -234,8 +231,7 @@ final class RetryingCall<Q, R> {
     }
 
     private static AttemptFailure asAttemptFailure(Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        Throwable cause = GrpcExceptionMapper.unwrap(thrown);
         if (cause instanceof AttemptFailure failure) {
             return failure;
         }

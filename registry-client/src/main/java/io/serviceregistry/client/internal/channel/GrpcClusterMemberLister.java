@@ -38,12 +38,10 @@ public final class GrpcClusterMemberLister implements ClusterMemberLister {
     @Override
     public CompletableFuture<ResponseHeader> identify(String address) {
         try {
+            var method = AdminServiceGrpc.getStatusMethod();
+            StatusRequest request = StatusRequest.getDefaultInstance();
             return CompletableFuture.runAsync(() -> requireResolvable(address), blocking)
-                    .thenCompose(unused -> channels.send(
-                            address,
-                            AdminServiceGrpc.getStatusMethod(),
-                            StatusRequest.getDefaultInstance(),
-                            IDENTIFY_TIMEOUT_NANOS))
+                    .thenCompose(unused -> channels.send(address, method, request, IDENTIFY_TIMEOUT_NANOS))
                     .thenApply(StatusResponse::getHeader);
         } catch (RuntimeException | Error e) {
             return CompletableFuture.failedFuture(e); // the client is closed, or no thread is available

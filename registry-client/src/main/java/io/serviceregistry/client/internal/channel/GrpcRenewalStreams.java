@@ -222,24 +222,20 @@ public final class GrpcRenewalStreams implements RenewalStreams {
         }
 
         private void deliver(LeaseRenewer to, KeepAliveResponse response) {
+            long id = response.getCorrelationId();
             if (response.hasHeader()) {
                 headers.accept(node, response.getHeader());
             }
             if (isRenewal(response)) {
-                to.onResponse(
-                        node,
-                        response.getCorrelationId(),
-                        ClusterIdentity.of(response.getHeader()),
-                        ClientResponseMapper.outcomes(response.getExceptionsList()));
+                ClusterIdentity cluster = ClusterIdentity.of(response.getHeader());
+                to.onResponse(node, id, cluster, ClientResponseMapper.outcomes(response.getExceptionsList()));
             } else if (response.getError() == ErrorReason.ERROR_REASON_UNAUTHENTICATED) {
-                to.onAccessDenied(
-                        node, response.getCorrelationId(), GrpcExceptionMapper.renewalDenied(node, UNAUTHENTICATED));
+                to.onAccessDenied(node, id, GrpcExceptionMapper.renewalDenied(node, UNAUTHENTICATED));
             } else if (response.getError() == ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
-                to.onAccessDenied(
-                        node, response.getCorrelationId(), GrpcExceptionMapper.renewalDenied(node, PERMISSION_DENIED));
+                to.onAccessDenied(node, id, GrpcExceptionMapper.renewalDenied(node, PERMISSION_DENIED));
             } else {
                 log.debug("{} did not renew: {}", node, response.getError());
-                to.onRejected(node, response.getCorrelationId());
+                to.onRejected(node, id);
             }
         }
     }

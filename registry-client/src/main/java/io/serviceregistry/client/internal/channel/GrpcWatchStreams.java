@@ -66,14 +66,9 @@ public final class GrpcWatchStreams implements WatchStreams {
             }
             WatchCall watchCall = new WatchCall(this, connection);
             current = watchCall;
-            ClientCalls.asyncServerStreamingCall(
-                    connection
-                            .channel()
-                            .newCall(
-                                    DiscoveryServiceGrpc.getWatchMethod(),
-                                    CallOptions.DEFAULT.withStreamTracerFactory(watchCall.trace)),
-                    request,
-                    watchCall);
+            CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(watchCall.trace);
+            var call = connection.channel().newCall(DiscoveryServiceGrpc.getWatchMethod(), options);
+            ClientCalls.asyncServerStreamingCall(call, request, watchCall);
             scheduleQueueCheck(watchCall);
         }
 

@@ -31,19 +31,19 @@ public final class RecoveringScheduler implements SerialScheduler {
     }
 
     @Override
-    public void execute(Runnable runStep) {
-        scheduler.execute(() -> runStep(runStep));
+    public void execute(Runnable task) {
+        scheduler.execute(() -> runStep(task));
     }
 
     @Override
-    public void schedule(long delayNanos, Runnable runStep) {
-        scheduler.schedule(delayNanos, () -> runStep(runStep));
+    public void schedule(long delayNanos, Runnable task) {
+        scheduler.schedule(delayNanos, () -> runStep(task));
     }
 
     /** Runs a task immediately, and recovers if it throws. Must be called on the scheduler's thread. */
-    public void runStep(Runnable runStep) {
+    public void runStep(Runnable task) {
         try {
-            runStep.run();
+            task.run();
         } catch (RuntimeException | Error e) {
             log.error("Unexpected error in the registry client; recovering", e);
             recover();

@@ -236,13 +236,8 @@ public final class AutoRenewedRegistration implements RenewalListener {
         }
         state.transitionTo(new RegistrationState.Registered(leaseId, revision));
         if (ttlMillis > 0) {
-            env.renewer()
-                    .startRenewing(
-                            leaseId,
-                            ClusterIdentity.of(header),
-                            TimeUnit.MILLISECONDS.toNanos(ttlMillis),
-                            grantedNanos,
-                            this);
+            long ttlNanos = TimeUnit.MILLISECONDS.toNanos(ttlMillis);
+            env.renewer().startRenewing(leaseId, ClusterIdentity.of(header), ttlNanos, grantedNanos, this);
         }
         updates.onLeaseGranted(leaseId);
     }
@@ -276,11 +271,8 @@ public final class AutoRenewedRegistration implements RenewalListener {
             } else {
                 // The cause (registry full, access denied, no leader) may clear, so a healthy process keeps retrying.
                 log.info("Failed to register {}; retrying: {}", attempt.spec.key(), error.getMessage());
-                epoch.retry(
-                        error,
-                        lost != null
-                                ? () -> reclaim(lost)
-                                : () -> startRegistering(attempt.condition, attempt.reclaiming));
+                Runnable startOver = () -> startRegistering(attempt.condition, attempt.reclaiming);
+                epoch.retry(error, lost != null ? () -> reclaim(lost) : startOver);
             }
         }
     }

@@ -40,8 +40,7 @@ public final class LeaseCounters {
             case RECOVERED -> recovered;
             case REPLACED -> replaced;
             case UNKNOWN -> unknown;
-            case DENIED -> refused;
-            case UNRECOGNIZED -> refused; // a status of a newer schema counts as not renewed
+            case DENIED, UNRECOGNIZED -> refused; // a status of a newer schema counts as not renewed
         };
         counter.increment();
     }

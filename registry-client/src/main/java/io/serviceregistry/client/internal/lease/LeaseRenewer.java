@@ -242,10 +242,8 @@ public final class LeaseRenewer {
         for (String node : List.copyOf(streamsTo)) {
             RenewalAttempt oldest = outstanding.oldest(node);
             if (oldest != null && now - oldest.sentNanos >= STREAM_TIMEOUT_NANOS) {
-                log.debug(
-                        "Resetting the renewal stream to {}: no response for {} ms",
-                        node,
-                        STREAM_TIMEOUT_NANOS / 1_000_000);
+                long millis = STREAM_TIMEOUT_NANOS / 1_000_000;
+                log.debug("Resetting the renewal stream to {}: no response for {} ms", node, millis);
                 reset(node);
                 failAttempts(node);
             } else if (oldest == null && !members.contains(node)) {

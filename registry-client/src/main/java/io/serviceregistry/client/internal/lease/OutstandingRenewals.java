@@ -1,7 +1,5 @@
 package io.serviceregistry.client.internal.lease;
 
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,17 +32,13 @@ final class OutstandingRenewals {
 
     /** Removes and returns all attempts at a node, and counts their renewals as unanswered. */
     List<RenewalAttempt> removeAll(String node) {
-        List<RenewalAttempt> lost = new ArrayList<>();
-        for (Iterator<RenewalAttempt> all = attempts.values().iterator(); all.hasNext(); ) {
-            RenewalAttempt attempt = all.next();
-            if (attempt.node.equals(node)) {
-                all.remove();
-                lost.add(attempt);
-            }
+        List<RenewalAttempt> lost = attempts.values().stream()
+                .filter(attempt -> attempt.node.equals(node))
+                .toList();
+        for (RenewalAttempt attempt : lost) {
+            attempts.remove(attempt.correlationId);
+            counts.unanswered(attempt.timedOut ? 0 : attempt.leases.size()); // a timeout was already counted
         }
-        lost.stream()
-                .filter(attempt -> !attempt.timedOut) // timed-out attempts are already counted
-                .forEach(attempt -> counts.unanswered(attempt.leases.size()));
         return lost;
     }
 

@@ -6,7 +6,6 @@ import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 
 /**
@@ -65,7 +64,7 @@ final class RegistrationEpoch {
         CompletableFuture<?> unused = future.whenComplete((value, thrown) -> scheduler.execute(() -> {
             if (thrown != null) {
                 if (number == epoch) {
-                    onFailure.accept(asRegistryException(thrown));
+                    onFailure.accept(GrpcExceptionMapper.asRegistryException(thrown));
                 }
             } else if (number == epoch) {
                 onResponse.accept(value);
@@ -86,11 +85,8 @@ final class RegistrationEpoch {
     void retry(RegistryException error, Runnable again) {
         failures++;
         limiter.release(this);
-        after(
-                error instanceof AccessRefusedException
-                        ? backoff.slowDelayNanos(failures)
-                        : backoff.delayNanos(failures),
-                again);
+        boolean denied = error instanceof AccessRefusedException;
+        after(denied ? backoff.slowDelayNanos(failures) : backoff.delayNanos(failures), again);
     }
 
     private void after(long delayNanos, Runnable again) {
@@ -100,11 +96,5 @@ final class RegistrationEpoch {
                 again.run();
             }
         });
-    }
-
-    private static RegistryException asRegistryException(Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        return cause instanceof RegistryException known ? known : GrpcExceptionMapper.clientBug(cause);
     }
 }

@@ -22,7 +22,7 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
     private final InstanceKey key;
     private final RegistrationListener listener;
     private final RegistrationDependencies env;
-    private final RenewalCounters counts = new RenewalCounters();
+    private volatile RegistrationCounters counts = new RegistrationCounters(0, 0, 0);
     private volatile CompletableFuture<RegistrationState> settled = new CompletableFuture<>();
     private @Nullable AccessRefusedException refusal; // guarded by this
 
@@ -40,7 +40,7 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
 
     /** Returns the numbers of renewals, recoveries and re-registrations. Thread-safe. */
     public RegistrationCounters counters() {
-        return counts.snapshot();
+        return counts;
     }
 
     /**
@@ -70,7 +70,7 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
     /** Records that a lease was granted, before the state changes. */
     void onLeaseGranted(boolean first) {
         if (!first) {
-            counts.reRegistered();
+            counts = new RegistrationCounters(counts.renewals(), counts.recoveries(), counts.reRegistrations() + 1);
             env.renewer().counts().reRegistered();
         } else if (refusal().isPresent()) {
             settled = new CompletableFuture<>(); // the previous future failed with the access error
@@ -85,7 +85,9 @@ public final class RegistrationStateHolder extends AwaitableState<RegistrationSt
         if (current() instanceof RegistrationState.Unreachable) {
             transitionTo(new RegistrationState.Registered(leaseId, revision));
         }
-        counts.renewed(recovered); // last, so that a reader of the count also sees the new state
+        // Count last, so that a reader of the count also sees the new state.
+        long recoveries = counts.recoveries() + (recovered ? 1 : 0);
+        counts = new RegistrationCounters(counts.renewals() + 1, recoveries, counts.reRegistrations());
     }
 
     void onUnreachable(long leaseId, long revision, long lastRenewedNanos) {

@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -199,8 +198,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
             selector.setRing(ring);
         }
         Set<String> needed = new HashSet<>(ring);
-        Optional<String> leader = selector.leader();
-        leader.ifPresent(needed::add);
+        selector.leader().ifPresent(needed::add);
         source.retainConnections(needed);
         finishPoll();
     }

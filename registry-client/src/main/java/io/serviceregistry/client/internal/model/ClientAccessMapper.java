@@ -79,45 +79,39 @@ public final class ClientAccessMapper {
     }
 
     public static GrantPage grants(ListGrantsResponse response) {
-        return new GrantPage(
-                ClientResponseMapper.header(response.getHeader()),
-                response.getGrantsList().stream()
-                        .map(each -> new Grant(
-                                each.getWho(), rules(each.getRulesList()), each.getNote(), each.getExpiresAtMillis()))
-                        .toList(),
-                response.getNextPageToken());
+        List<Grant> grants = response.getGrantsList().stream()
+                .map(each ->
+                        new Grant(each.getWho(), rules(each.getRulesList()), each.getNote(), each.getExpiresAtMillis()))
+                .toList();
+        return new GrantPage(ClientResponseMapper.header(response.getHeader()), grants, response.getNextPageToken());
     }
 
     public static MissingRights missingRights(ListMissingRightsResponse response) {
-        return new MissingRights(
-                ClientResponseMapper.header(response.getHeader()),
-                response.getMissingList().stream()
-                        .map(each -> new MissingRight(
-                                each.getCaller(),
-                                each.getAddress(),
-                                each.getCall(),
-                                each.getMissing(),
-                                each.getAllowedAsAnonymous(),
-                                each.getCalls(),
-                                Duration.ofMillis(each.getAgeMillis())))
-                        .toList(),
-                response.getIncomplete());
+        List<MissingRight> missing = response.getMissingList().stream()
+                .map(each -> new MissingRight(
+                        each.getCaller(),
+                        each.getAddress(),
+                        each.getCall(),
+                        each.getMissing(),
+                        each.getAllowedAsAnonymous(),
+                        each.getCalls(),
+                        Duration.ofMillis(each.getAgeMillis())))
+                .toList();
+        return new MissingRights(ClientResponseMapper.header(response.getHeader()), missing, response.getIncomplete());
     }
 
     public static HistoryPage history(ListHistoryResponse response) {
-        return new HistoryPage(
-                ClientResponseMapper.header(response.getHeader()),
-                response.getEntriesList().stream()
-                        .map(each -> new HistoryEntry(
-                                each.getRevision(),
-                                each.getWallMillis() == 0 ? null : Instant.ofEpochMilli(each.getWallMillis()),
-                                each.getInstanceId(),
-                                EnumMappings.CHANGE_REASON.toPublic(each.getReason()),
-                                each.getCaller(),
-                                each.getAddress(),
-                                each.getDetail()))
-                        .toList(),
-                response.getNextPageToken());
+        List<HistoryEntry> entries = response.getEntriesList().stream()
+                .map(each -> new HistoryEntry(
+                        each.getRevision(),
+                        each.getWallMillis() == 0 ? null : Instant.ofEpochMilli(each.getWallMillis()),
+                        each.getInstanceId(),
+                        EnumMappings.CHANGE_REASON.toPublic(each.getReason()),
+                        each.getCaller(),
+                        each.getAddress(),
+                        each.getDetail()))
+                .toList();
+        return new HistoryPage(ClientResponseMapper.header(response.getHeader()), entries, response.getNextPageToken());
     }
 
     /** Converts the access mode. An older node without access control reports none, which maps to OPEN (not enforced). */

@@ -11,7 +11,7 @@ final class ClientCheckMapper {
     private ClientCheckMapper() {}
 
     static io.serviceregistry.proto.v1.Check toWire(Check check) {
-        io.serviceregistry.proto.v1.Check.Builder wire = io.serviceregistry.proto.v1.Check.newBuilder()
+        var wire = io.serviceregistry.proto.v1.Check.newBuilder()
                 .setName(check.name())
                 .setOutput(check.output())
                 .setRemoveAfterMillis(

@@ -12,11 +12,11 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 
 /** Converts protobuf instances to the public client types, and instance specs in both directions. */
-final class ClientInstanceMapper {
+public final class ClientInstanceMapper {
 
     private ClientInstanceMapper() {}
 
-    static Instance instance(io.serviceregistry.proto.v1.Instance wire) {
+    public static Instance instance(io.serviceregistry.proto.v1.Instance wire) {
         return new Instance(
                 spec(wire.getSpec()),
                 wire.getLeaseId(),
@@ -34,7 +34,7 @@ final class ClientInstanceMapper {
                 wire.hasLeaseRemainingMillis() ? Duration.ofMillis(wire.getLeaseRemainingMillis()) : null);
     }
 
-    private static InstanceKey key(io.serviceregistry.proto.v1.InstanceKey wire) {
+    static InstanceKey key(io.serviceregistry.proto.v1.InstanceKey wire) {
         return new InstanceKey(wire.getNamespace(), wire.getService(), wire.getInstanceId());
     }
 
@@ -54,7 +54,7 @@ final class ClientInstanceMapper {
     }
 
     static io.serviceregistry.proto.v1.InstanceSpec toWire(InstanceSpec spec) {
-        io.serviceregistry.proto.v1.InstanceSpec.Builder wire = io.serviceregistry.proto.v1.InstanceSpec.newBuilder()
+        var wire = io.serviceregistry.proto.v1.InstanceSpec.newBuilder()
                 .setKey(ClientRequestMapper.key(spec.key()))
                 .putAllMetadata(spec.metadata())
                 .addAllTags(spec.tags())
@@ -72,7 +72,7 @@ final class ClientInstanceMapper {
     }
 
     private static io.serviceregistry.proto.v1.LeasePolicy toWire(LeasePolicy lease) {
-        io.serviceregistry.proto.v1.LeasePolicy.Builder wire = io.serviceregistry.proto.v1.LeasePolicy.newBuilder();
+        var wire = io.serviceregistry.proto.v1.LeasePolicy.newBuilder();
         if (lease.ttl() == null) {
             wire.setNoTtl(true);
         } else {

@@ -183,7 +183,7 @@ public final class ClientRequestMapper {
     }
 
     public static io.serviceregistry.proto.v1.ReadOptions read(ReadOptions read) {
-        io.serviceregistry.proto.v1.ReadOptions.Builder wire = io.serviceregistry.proto.v1.ReadOptions.newBuilder()
+        var wire = io.serviceregistry.proto.v1.ReadOptions.newBuilder()
                 .setConsistency(EnumMappings.CONSISTENCY.toWire(read.consistency()))
                 .setMinRevision(read.minRevision());
         if (read.maxAge() != null) {

@@ -17,6 +17,7 @@ import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServicePage;
 import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.StateAgreement;
+import io.serviceregistry.client.StatusOverride;
 import io.serviceregistry.client.TlsStatus;
 import io.serviceregistry.client.UpdateAnswer;
 import io.serviceregistry.proto.v1.DiscoverResponse;
@@ -107,39 +108,33 @@ public final class ClientResponseMapper {
 
     /** Converts a page of status overrides, and omits those with a scope that this library does not recognize. */
     public static OverridePage overrides(ListOverridesResponse response) {
-        return new OverridePage(
-                header(response.getHeader()),
-                response.getOverridesList().stream()
-                        .flatMap(override ->
-                                ClientInstanceMapper.scope(override)
-                                        .map(scope -> ClientInstanceMapper.override(override, scope))
-                                        .stream())
-                        .toList(),
-                response.getNextPageToken());
+        List<StatusOverride> overrides = response.getOverridesList().stream()
+                .flatMap(override ->
+                        ClientInstanceMapper.scope(override)
+                                .map(scope -> ClientInstanceMapper.override(override, scope))
+                                .stream())
+                .toList();
+        return new OverridePage(header(response.getHeader()), overrides, response.getNextPageToken());
     }
 
     public static ServicePage services(ListServicesResponse response) {
-        return new ServicePage(
-                header(response.getHeader()),
-                response.getServicesList().stream()
-                        .map(ClientResponseMapper::summary)
-                        .toList(),
-                response.getNextPageToken());
+        List<ServiceSummary> services = response.getServicesList().stream()
+                .map(ClientResponseMapper::summary)
+                .toList();
+        return new ServicePage(header(response.getHeader()), services, response.getNextPageToken());
     }
 
     public static NamespacePage namespaces(ListNamespacesResponse response) {
-        return new NamespacePage(
-                header(response.getHeader()),
-                response.getNamespacesList().stream()
-                        .map(each -> new NamespaceSummary(
-                                each.getNamespace(),
-                                each.getServices(),
-                                each.getImpairedServices(),
-                                each.getHeldServices(),
-                                each.getTotal(),
-                                each.getHealthy()))
-                        .toList(),
-                response.getNextPageToken());
+        List<NamespaceSummary> namespaces = response.getNamespacesList().stream()
+                .map(each -> new NamespaceSummary(
+                        each.getNamespace(),
+                        each.getServices(),
+                        each.getImpairedServices(),
+                        each.getHeldServices(),
+                        each.getTotal(),
+                        each.getHealthy()))
+                .toList();
+        return new NamespacePage(header(response.getHeader()), namespaces, response.getNextPageToken());
     }
 
     public static OverrideAnswer override(SetOverrideResponse response) {
@@ -195,11 +190,10 @@ public final class ClientResponseMapper {
     }
 
     public static Members members(ListMembersResponse response) {
-        return new Members(
-                header(response.getHeader()),
-                response.getMembersList().stream()
-                        .map(ClientResponseMapper::member)
-                        .toList());
+        List<Member> members = response.getMembersList().stream()
+                .map(ClientResponseMapper::member)
+                .toList();
+        return new Members(header(response.getHeader()), members);
     }
 
     private static Member member(io.serviceregistry.proto.v1.Member member) {

@@ -2,9 +2,7 @@ package io.serviceregistry.client.internal.model;
 
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.EmptyReason;
-import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceEvent;
-import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
@@ -48,10 +46,6 @@ public final class ClientWatchMapper {
                 .setRead(ClientRequestMapper.read(read));
     }
 
-    public static Instance instance(io.serviceregistry.proto.v1.Instance wire) {
-        return ClientInstanceMapper.instance(wire);
-    }
-
     public static InstanceEvent event(WatchEvent wire) {
         EffectiveStatus previous = wire.getPreviousStatusValue() == 0
                 ? null
@@ -59,10 +53,7 @@ public final class ClientWatchMapper {
         return new InstanceEvent(
                 EnumMappings.EVENT_KIND.toPublic(wire.getKind()),
                 wire.getRevision(),
-                new InstanceKey(
-                        wire.getKey().getNamespace(),
-                        wire.getKey().getService(),
-                        wire.getKey().getInstanceId()),
+                ClientInstanceMapper.key(wire.getKey()),
                 wire.hasInstance() ? ClientInstanceMapper.instance(wire.getInstance()) : null,
                 previous,
                 EnumMappings.CHANGE_REASON.toPublic(wire.getReason()));

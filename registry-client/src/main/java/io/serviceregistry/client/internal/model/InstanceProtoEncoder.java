@@ -19,7 +19,7 @@ public final class InstanceProtoEncoder {
 
     /** Converts an instance to protobuf, without the fields that change on each renewal. */
     public static io.serviceregistry.proto.v1.Instance of(Instance instance) {
-        io.serviceregistry.proto.v1.Instance.Builder wire = io.serviceregistry.proto.v1.Instance.newBuilder()
+        var wire = io.serviceregistry.proto.v1.Instance.newBuilder()
                 .setSpec(ClientInstanceMapper.toWire(sendable(instance.spec())))
                 .setLeaseId(instance.leaseId())
                 .setStatus(effective(instance.status()))

@@ -1,10 +1,14 @@
 package io.serviceregistry.client.internal.view;
 
+import io.serviceregistry.client.ChangeReason;
+import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceSnapshot.Source;
@@ -88,9 +92,21 @@ public final class LiveServiceView implements WatchObserver {
             return ServiceSnapshot.cache(
                     revision, saved.get().instances(), saved.get().savedAt());
         }
-        return query.fallback().isEmpty()
-                ? ServiceSnapshot.NONE
-                : ServiceSnapshot.fallback(FallbackInstances.of(query));
+        return query.fallback().isEmpty() ? ServiceSnapshot.NONE : ServiceSnapshot.fallback(fallbackInstances());
+    }
+
+    /** Creates instances from the static fallback addresses. They have no lease and are assumed to be healthy. */
+    private List<Instance> fallbackInstances() {
+        List<Instance> instances = new ArrayList<>();
+        for (String uri : query.fallback()) {
+            String id = "fallback-" + (instances.size() + 1);
+            InstanceSpec spec = InstanceSpec.of(new InstanceKey(query.namespace(), query.service(), id))
+                    .withEndpoint("", uri)
+                    .withLease(LeasePolicy.withoutTtl());
+            instances.add(new Instance(
+                    spec, 0, EffectiveStatus.UP, false, true, null, 0, 0, 0, 0, ChangeReason.UNTOLD, 0, 0, null));
+        }
+        return instances;
     }
 
     /** Returns a linearizable query for all instances, including unhealthy ones, so that the view can report why none is healthy. */
@@ -178,7 +194,8 @@ public final class LiveServiceView implements WatchObserver {
         }
         cluster = step.cluster();
         emptyReason = given == null ? EmptyReason.UNRECOGNIZED : given;
-        setReported(step.current().all(), step.current().revision());
+        reported = step.current().all();
+        revision = step.current().revision();
         publish(null);
         scheduleOrphanExpiry();
     }
@@ -189,7 +206,8 @@ public final class LiveServiceView implements WatchObserver {
         step.changes().events().forEach(event -> orphans.resolve(event.key()));
         // The registry does not report instances that a selector excludes, so the service may still exist.
         emptyReason = query.selector().isEmpty() ? EmptyReason.NO_SUCH_SERVICE : EmptyReason.FILTERED_OUT;
-        setReported(step.current().all(), step.current().revision());
+        reported = step.current().all();
+        revision = step.current().revision();
         publish(plain ? step.changes().events() : null);
     }
 
@@ -203,11 +221,6 @@ public final class LiveServiceView implements WatchObserver {
         for (ListenerEntry each : List.copyOf(listeners)) {
             each.notifier().dispatch(() -> each.listener().stateChanged(previous, next));
         }
-    }
-
-    private void setReported(List<Instance> instances, long atRevision) {
-        reported = instances;
-        revision = atRevision;
     }
 
     /** Publishes and saves a new snapshot. If {@code events} is null, they are computed by comparison with the previous snapshot. */

@@ -7,6 +7,7 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.FrozenSortedMap;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.model.ClientInstanceMapper;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.proto.v1.WatchChanges;
 import io.serviceregistry.proto.v1.WatchResponse;
@@ -61,7 +62,7 @@ final class WatchResponseAssembler {
         return switch (response.getContentCase()) {
             case SNAPSHOT -> {
                 response.getSnapshot().getInstancesList().forEach(wire -> {
-                    Instance instance = ClientWatchMapper.instance(wire);
+                    Instance instance = ClientInstanceMapper.instance(wire);
                     partialSnapshot.put(instance.key(), instance);
                 });
                 yield null;

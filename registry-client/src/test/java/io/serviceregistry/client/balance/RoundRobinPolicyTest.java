@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class RoundRobinPickerTest {
+class RoundRobinPolicyTest {
 
     private final SplittableRandom random = new SplittableRandom(ClientTestSeeds.seed());
     private final PickPolicy policy = Policies.roundRobin(random);
