@@ -37,10 +37,8 @@ final class StubGrpcServer {
         var discovery = ServerServiceDefinition.builder(DiscoveryServiceGrpc.SERVICE_NAME);
         respond(discovery, DiscoveryServiceGrpc.getDiscoverMethod(), found);
         var registration = ServerServiceDefinition.builder(RegistrationServiceGrpc.SERVICE_NAME);
-        respond(
-                registration,
-                RegistrationServiceGrpc.getRegisterMethod(),
-                RegisterResponse.newBuilder().setLeaseId(1).build());
+        var registered = RegisterResponse.newBuilder().setLeaseId(1).build();
+        respond(registration, RegistrationServiceGrpc.getRegisterMethod(), registered);
         respond(registration, RegistrationServiceGrpc.getDeregisterMethod(), DeregisterResponse.getDefaultInstance());
         return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
                 .addService(discovery.build())

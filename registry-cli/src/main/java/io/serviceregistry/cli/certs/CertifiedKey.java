@@ -5,23 +5,8 @@ import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 
-/** A private key with its certificate. Not a record, so that {@code toString} never prints the key. */
-final class CertifiedKey {
-    private final X509Certificate certificate;
-    private final PrivateKey key;
-
-    CertifiedKey(X509Certificate certificate, PrivateKey key) {
-        this.certificate = certificate;
-        this.key = key;
-    }
-
-    X509Certificate certificate() {
-        return certificate;
-    }
-
-    PrivateKey key() {
-        return key;
-    }
+/** A private key with its certificate. */
+record CertifiedKey(X509Certificate certificate, PrivateKey key) {
 
     /** Returns true if the private key matches the certificate's public key. */
     boolean isPair() throws GeneralSecurityException {
@@ -33,5 +18,11 @@ final class CertifiedKey {
         byte[] proof = signature.sign();
         signature.initVerify(certificate.getPublicKey());
         return signature.verify(proof);
+    }
+
+    /** Returns the subject of the certificate, and never the key. */
+    @Override
+    public String toString() {
+        return certificate.getSubjectX500Principal().toString();
     }
 }

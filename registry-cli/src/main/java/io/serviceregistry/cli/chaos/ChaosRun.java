@@ -115,9 +115,9 @@ public final class ChaosRun implements AutoCloseable {
     }
 
     private void injectFault(int number, List<ContainerFault> kinds) throws InterruptedException {
-        long writes = recorder.writes() + CALLS_BETWEEN_FAULTS;
-        long reads = recorder.reads() + CALLS_BETWEEN_FAULTS;
-        if (!await(() -> recorder.writes() >= writes && recorder.reads() >= reads)) {
+        long writes = recorder.writes.sum() + CALLS_BETWEEN_FAULTS;
+        long reads = recorder.reads.sum() + CALLS_BETWEEN_FAULTS;
+        if (!await(() -> recorder.writes.sum() >= writes && recorder.reads.sum() >= reads)) {
             recorder.addViolation("Availability: the cluster is not serving requests before fault " + number);
             return;
         }
@@ -129,14 +129,9 @@ public final class ChaosRun implements AutoCloseable {
         String leader = clusterStatus.get().leader().orElse("");
         ComposeNode node = random.nextBoolean() ? nodeOf(leader) : nodes.get(random.nextInt(nodes.size()));
         Duration duration = Duration.ofMillis(random.nextInt(MIN_FAULT_MILLIS, MAX_FAULT_MILLIS));
-        logProgress("%d of %d: %s of %s%s for %.1f s"
-                .formatted(
-                        number,
-                        plan.faults(),
-                        kind,
-                        node.id(),
-                        node.id().equals(leader) ? " (leader)" : "",
-                        duration.toMillis() / 1e3));
+        String target = node.id() + (node.id().equals(leader) ? " (leader)" : "");
+        double seconds = duration.toMillis() / 1e3;
+        logProgress("%d of %d: %s of %s for %.1f s".formatted(number, plan.faults(), kind, target, seconds));
         activeFault.inject(() -> faults.inject(kind, node, random));
         clock.sleep(duration);
         activeFault.revert();
@@ -151,12 +146,9 @@ public final class ChaosRun implements AutoCloseable {
             recorder.addViolation("Availability: " + node.id() + " does not rejoin as a voter after its " + kind);
             return;
         }
+        double recoverySeconds = (clock.monotonicNanos() - endedNanos) / 1e9;
         logProgress("  recovered %.1f s after the fault; %,d writes, %,d reads, %,d renewals so far"
-                .formatted(
-                        (clock.monotonicNanos() - endedNanos) / 1e9,
-                        recorder.writes(),
-                        recorder.reads(),
-                        load.renewals()));
+                .formatted(recoverySeconds, recorder.writes.sum(), recorder.reads.sum(), load.renewals()));
     }
 
     /** Picks the next kind of fault at random without replacement, so that a short run covers every kind. */
@@ -192,10 +184,10 @@ public final class ChaosRun implements AutoCloseable {
     private ChaosReport report() {
         Map<String, Long> counts = new LinkedHashMap<>();
         injected.forEach((kind, times) -> counts.put(kind.toString(), times));
-        counts.put("writes acknowledged", recorder.writes());
-        counts.put("writes that failed", recorder.failedWrites());
-        counts.put("linearizable reads answered", recorder.reads());
-        counts.put("reads that failed", recorder.failedReads());
+        counts.put("writes acknowledged", recorder.writes.sum());
+        counts.put("writes that failed", recorder.failedWrites.sum());
+        counts.put("linearizable reads answered", recorder.reads.sum());
+        counts.put("reads that failed", recorder.failedReads.sum());
         counts.put("leases kept", (long) load.renewed());
         counts.put("renewals", load.renewals());
         return new ChaosReport(counts, skipped, recorder.violations());

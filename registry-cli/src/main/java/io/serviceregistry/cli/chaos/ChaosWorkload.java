@@ -117,11 +117,11 @@ final class ChaosWorkload implements AutoCloseable {
                         spec, leaseId == 0 ? RegisterCondition.ifAbsent() : RegisterCondition.previousLease(leaseId));
                 leaseId = granted.leaseId();
                 instance.acknowledge(number);
-                recorder.onWrite();
+                recorder.writes.increment();
             } catch (InstanceExistsException | LeaseReplacedException e) {
                 leaseId = findAppliedLease(instance, leaseId); // an indeterminate write was applied
             } catch (RegistryException e) {
-                recorder.onWriteFailure();
+                recorder.failedWrites.increment();
             }
         }
     }
@@ -132,7 +132,7 @@ final class ChaosWorkload implements AutoCloseable {
             instance.acknowledge(number(found));
             return found.leaseId();
         } catch (RegistryException e) {
-            recorder.onWriteFailure();
+            recorder.failedWrites.increment();
             return leaseId; // the next write is rejected too, which retries this read
         }
     }
@@ -140,17 +140,14 @@ final class ChaosWorkload implements AutoCloseable {
     private void read(String node, RegistryClient nodeClient, LinearizableReadChecker instance) {
         long acknowledged = instance.acknowledged();
         try {
-            instance.checkRead(
-                    node,
-                    acknowledged,
-                    OptionalLong.of(
-                            number(nodeClient.getInstance(instance.key()).instance())));
-            recorder.onRead();
+            long number = number(nodeClient.getInstance(instance.key()).instance());
+            instance.checkRead(node, acknowledged, OptionalLong.of(number));
+            recorder.reads.increment();
         } catch (InstanceNotFoundException e) {
             instance.checkRead(node, acknowledged, OptionalLong.empty());
-            recorder.onRead();
+            recorder.reads.increment();
         } catch (RegistryException e) {
-            recorder.onReadFailure();
+            recorder.failedReads.increment();
         }
     }
 
@@ -162,14 +159,10 @@ final class ChaosWorkload implements AutoCloseable {
     boolean areReadyVoters(List<String> nodeIds) {
         try {
             List<Member> members = client.listMembers().members();
-            return members.stream()
-                            .allMatch(member ->
-                                    member.status() != null && member.status().ready())
-                    && members.stream()
-                            .filter(Member::voter)
-                            .map(Member::nodeId)
-                            .toList()
-                            .containsAll(nodeIds);
+            List<String> voters =
+                    members.stream().filter(Member::voter).map(Member::nodeId).toList();
+            return voters.containsAll(nodeIds)
+                    && members.stream().map(Member::status).allMatch(status -> status != null && status.ready());
         } catch (RegistryException e) {
             return false;
         }

@@ -42,7 +42,7 @@ public final class ClusterStatusCollector {
     /** Queries each member once, without comparing state digests. */
     public ClusterStatusReport collect(List<MemberDescriptor> descriptors) {
         Map<String, AccessRefusedException> denials = new LinkedHashMap<>();
-        return report(descriptors, queryAll(descriptors, denials), denials, Map.of(), DigestComparison.NOT_COMPARED);
+        return report(descriptors, queryAll(descriptors, denials), denials, Map.of());
     }
 
     /**
@@ -66,12 +66,7 @@ public final class ClusterStatusCollector {
             common =
                     statuses.size() < 2 ? Map.of() : seen.findCommon(responding).orElse(Map.of());
         } while (statuses.size() >= 2 && common.isEmpty() && patience.pause());
-        return report(
-                descriptors,
-                statuses,
-                denials,
-                common,
-                common.isEmpty() ? DigestComparison.NOT_COMPARED : agreement(common));
+        return report(descriptors, statuses, denials, common);
     }
 
     private static DigestComparison agreement(Map<String, DigestAtIndex> common) {
@@ -84,8 +79,7 @@ public final class ClusterStatusCollector {
             List<MemberDescriptor> descriptors,
             Map<String, NodeStatus> statuses,
             Map<String, AccessRefusedException> denials,
-            Map<String, DigestAtIndex> common,
-            DigestComparison agreement) {
+            Map<String, DigestAtIndex> common) {
         List<MemberStatusReport> members = descriptors.stream()
                 .map(member -> {
                     NodeStatus status = statuses.get(member.id());
@@ -94,7 +88,7 @@ public final class ClusterStatusCollector {
                     return new MemberStatusReport(member, status, position, denials.containsKey(member.id()));
                 })
                 .toList();
-        return new ClusterStatusReport(members, agreement);
+        return new ClusterStatusReport(members, common.isEmpty() ? DigestComparison.NOT_COMPARED : agreement(common));
     }
 
     private Map<String, NodeStatus> queryAll(

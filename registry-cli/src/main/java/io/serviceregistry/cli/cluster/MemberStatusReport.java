@@ -17,11 +17,6 @@ public record MemberStatusReport(
         @Nullable NodeStatus status,
         @Nullable DigestAtIndex position,
         boolean accessDenied) {
-    /** Creates a report for a member that did not deny access. */
-    public MemberStatusReport(
-            MemberDescriptor descriptor, @Nullable NodeStatus status, @Nullable DigestAtIndex position) {
-        this(descriptor, status, position, false);
-    }
 
     public String id() {
         return descriptor.id();

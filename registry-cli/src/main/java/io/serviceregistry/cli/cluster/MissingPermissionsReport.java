@@ -36,15 +36,12 @@ public record MissingPermissionsReport(
         Map<String, MissingRights> byNode = new TreeMap<>();
         Map<String, RegistryException> failures = new LinkedHashMap<>();
         queryAll(client, addresses, byNode, failures);
-        queryAll(
-                client,
-                members.stream()
-                        .filter(member -> !byNode.containsKey(member.nodeId()))
-                        .map(Member::grpcAddress)
-                        .filter(address -> !addresses.contains(address))
-                        .toList(),
-                byNode,
-                failures);
+        List<String> advertised = members.stream()
+                .filter(member -> !byNode.containsKey(member.nodeId()))
+                .map(Member::grpcAddress)
+                .filter(address -> !addresses.contains(address))
+                .toList();
+        queryAll(client, advertised, byNode, failures);
         Map<String, String> failedNodes = new TreeMap<>();
         for (Member member : members) {
             if (!byNode.containsKey(member.nodeId())) {

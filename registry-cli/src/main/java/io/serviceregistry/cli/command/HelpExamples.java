@@ -71,13 +71,11 @@ final class HelpExamples {
     /** Adds the examples to a command and all its subcommands. A command group gets the example of its first subcommand. */
     static void addTo(CommandLine command) {
         String names = command.getCommandSpec().qualifiedName().replaceFirst("^registryctl ?", "");
+        var usage = command.getCommandSpec().usageMessage();
         LINES.stream()
                 .filter(line -> names.isEmpty() || (line + ' ').startsWith(names + ' '))
                 .findFirst()
-                .ifPresent(line -> command.getCommandSpec()
-                        .usageMessage()
-                        .footerHeading("%nExample:%n")
-                        .footer("  registryctl " + line));
+                .ifPresent(line -> usage.footerHeading("%nExample:%n").footer("  registryctl " + line));
         command.getSubcommands().values().forEach(HelpExamples::addTo);
     }
 }

@@ -22,8 +22,7 @@ final class ShellCompletionCommand extends CliCommand {
 
     @Override
     protected void execute() {
-        session.terminal()
-                .print(AutoComplete.bash(
-                        "registryctl", Objects.requireNonNull(command).root().commandLine()));
+        CommandSpec root = Objects.requireNonNull(command).root();
+        session.terminal().print(AutoComplete.bash("registryctl", root.commandLine()));
     }
 }

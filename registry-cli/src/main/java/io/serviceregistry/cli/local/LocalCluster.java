@@ -48,19 +48,18 @@ public final class LocalCluster {
      */
     public static LocalCluster findOrCreate(LocalClusterFolder folder, LocalClusterSpec wanted, CliClock clock) {
         try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
-            Optional<LocalClusterSpec> existing = folder.findSpec();
-            if (existing.isEmpty() || !folder.hasData(existing.get())) {
+            LocalClusterSpec existing =
+                    folder.findSpec().filter(folder::hasData).orElse(null);
+            if (existing == null) {
                 folder.create(wanted);
-            } else if (!existing.get()
-                    .withAllApis(false)
+            } else if (!existing.withAllApis(false)
                     .secured()
                     .equals(wanted.withAllApis(false).secured())) {
-                throw new LocalClusterException("the cluster in " + folder.root() + " has "
-                        + existing.get().nodeCount() + " nodes and port offset "
-                        + existing.get().portOffset()
+                throw new LocalClusterException("the cluster in " + folder.root() + " has " + existing.nodeCount()
+                        + " nodes and port offset " + existing.portOffset()
                         + "; use another --dir, or delete it with 'cluster down --delete-data'");
-            } else if (!existing.get().equals(wanted)) {
-                new LocalCluster(folder, existing.get(), clock)
+            } else if (!existing.equals(wanted)) {
+                new LocalCluster(folder, existing, clock)
                         .requireStopped(
                                 "to change TLS or --all-apis, or to enable access control, run 'cluster down' first: the"
                                         + " data is kept");
@@ -87,8 +86,7 @@ public final class LocalCluster {
             CliClock clock,
             Consumer<String> steps) {
         try (LocalClusterFileLock lock = LocalClusterFileLock.acquire(folder)) {
-            Optional<LocalClusterSpec> existing = folder.findSpec();
-            if (existing.isPresent() && folder.hasData(existing.get())) {
+            if (folder.findSpec().filter(folder::hasData).isPresent()) {
                 throw new LocalClusterException("the cluster in " + folder.root()
                         + " has data; restore to another --dir, or delete it with 'cluster down --delete-data'");
             }

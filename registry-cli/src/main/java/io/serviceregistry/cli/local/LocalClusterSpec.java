@@ -54,10 +54,6 @@ public record LocalClusterSpec(
         return new LocalClusterSpec(nodeCount, otherPortOffset, clusterId, tls, secure, allApis);
     }
 
-    public LocalClusterSpec withTls(boolean required) {
-        return new LocalClusterSpec(nodeCount, portOffset, clusterId, required, secure, allApis);
-    }
-
     /** Returns a copy with TLS required and access control enforced. */
     public LocalClusterSpec secured() {
         return new LocalClusterSpec(nodeCount, portOffset, clusterId, true, true, allApis);

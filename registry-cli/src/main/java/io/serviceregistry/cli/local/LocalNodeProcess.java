@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,21 +130,12 @@ public final class LocalNodeProcess {
             if (supervision.isPresent()) {
                 supervision.get().writeScript(folder, jvm.command(folder));
                 Redirect log = Redirect.appendTo(folder.supervisorLog().toFile());
-                DetachedProcess.start(
-                        List.of("/bin/sh", folder.supervisor().toString()),
-                        variables,
-                        folder.root(),
-                        log,
-                        log,
-                        folder.supervisorPid());
+                List<String> command = List.of("/bin/sh", folder.supervisor().toString());
+                DetachedProcess.start(command, variables, folder.root(), log, log, folder.supervisorPid());
             } else {
-                DetachedProcess.start(
-                        jvm.command(folder),
-                        variables,
-                        folder.root(),
-                        Redirect.appendTo(folder.log().toFile()),
-                        Redirect.to(folder.errors().toFile()),
-                        folder.pid());
+                Redirect log = Redirect.appendTo(folder.log().toFile());
+                Redirect errors = Redirect.to(folder.errors().toFile());
+                DetachedProcess.start(jvm.command(folder), variables, folder.root(), log, errors, folder.pid());
             }
         } catch (IOException e) {
             throw new LocalClusterException(node.id() + " cannot be started: " + e.getMessage());
@@ -188,11 +178,9 @@ public final class LocalNodeProcess {
             if (!Files.exists(file)) {
                 return List.of();
             }
-            List<String> lines = new ArrayList<>(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank())
-                    .toList());
-            return List.copyOf(lines.subList(Math.max(0, lines.size() - maxLines), lines.size()));
+            String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+            List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+            return lines.subList(Math.max(0, lines.size() - maxLines), lines.size());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

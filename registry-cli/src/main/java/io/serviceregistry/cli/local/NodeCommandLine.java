@@ -19,25 +19,14 @@ public record NodeCommandLine(Path javaHome, Path launcher) {
     }
 
     List<String> command(LocalNodePaths folder) {
-        return command(folder.lib(), folder.config());
-    }
-
-    /** Returns the command that runs an offline operation on the data directory of a stopped node. */
-    List<String> offlineCommand(Path lib, Path config, List<String> arguments) {
-        List<String> command = command(lib, config);
-        command.addAll(arguments);
-        return command;
+        return command(folder.lib(), folder.config(), List.of());
     }
 
     /** Runs the launcher through bash, because env would treat a launcher path that contains "=" as a variable assignment. */
-    private List<String> command(Path lib, Path config) {
-        return new ArrayList<>(List.of(
-                "/usr/bin/env",
-                "JAVA_HOME=" + javaHome,
-                "REGISTRYCTL_NODE_JARS=" + lib,
-                "bash",
-                launcher.toString(),
-                "--config",
-                config.toString()));
+    List<String> command(Path lib, Path config, List<String> arguments) {
+        var command = new ArrayList<>(List.of("/usr/bin/env", "JAVA_HOME=" + javaHome, "REGISTRYCTL_NODE_JARS=" + lib));
+        command.addAll(List.of("bash", launcher.toString(), "--config", config.toString()));
+        command.addAll(arguments);
+        return command;
     }
 }

@@ -15,12 +15,8 @@ final class NodeConfigFile {
     static void write(LocalClusterSpec plan, LocalNode node, LocalNodePaths folder) throws IOException {
         Files.createDirectories(folder.root());
         String tls = plan.tls() ? tls(folder.certs(), node) : "";
-        String auth = plan.secure()
-                ? "auth:\n  mode: closed\n  operators: "
-                        + quoted(new LocalOperatorToken(folder.certs())
-                                .operators()
-                                .toString()) + '\n'
-                : "";
+        Path operators = new LocalOperatorToken(folder.certs()).operators();
+        String auth = plan.secure() ? "auth:\n  mode: closed\n  operators: " + quoted(operators.toString()) + '\n' : "";
         String checks = "checks:\n  allow: loopback\n"; // a local cluster's services run on loopback too
         Files.writeString(folder.config(), yaml(plan, node, folder.data()) + tls + auth + checks + apis(plan, node));
     }

@@ -71,7 +71,7 @@ public final class OfflineNodeCommand {
             throw new LocalClusterException(distribution + " is missing: build it with 'mvn -DskipTests package'");
         }
         try {
-            Process process = new ProcessBuilder(jvm.offlineCommand(distribution, config, arguments)).start();
+            Process process = new ProcessBuilder(jvm.command(distribution, config, arguments)).start();
             process.getOutputStream().close();
             ChildStderrReader stderr = new ChildStderrReader(process);
             String last = "";

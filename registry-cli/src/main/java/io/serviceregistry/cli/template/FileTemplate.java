@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Mustache template and the services that it references. It is validated when parsed, so that errors do not first appear when a service
@@ -150,17 +151,9 @@ public final class FileTemplate {
             Matcher service = SERVICE.matcher(name);
             Matcher all = SERVICES.matcher(name);
             if (all.matches()) {
-                sections.put(
-                        name,
-                        ViewQuery.of("")
-                                .inNamespace(Objects.requireNonNullElse(all.group(1), namespace))
-                                .withSelector(Objects.requireNonNullElse(all.group(2), "")));
+                sections.put(name, query(all.group(1), "", all.group(2)));
             } else if (service.matches()) {
-                sections.put(
-                        name,
-                        ViewQuery.of(service.group(2))
-                                .inNamespace(Objects.requireNonNullElse(service.group(1), namespace))
-                                .withSelector(Objects.requireNonNullElse(service.group(3), "")));
+                sections.put(name, query(service.group(1), service.group(2), service.group(3)));
             } else if (!name.equals(ServiceTemplateVariables.INSTANCES)) {
                 recordName(name);
             }
@@ -185,6 +178,12 @@ public final class FileTemplate {
         @Override
         public boolean visitBlock(String name) {
             return visitInclude(name);
+        }
+
+        private ViewQuery query(@Nullable String ownNamespace, String service, @Nullable String selector) {
+            return ViewQuery.of(service)
+                    .inNamespace(Objects.requireNonNullElse(ownNamespace, namespace))
+                    .withSelector(Objects.requireNonNullElse(selector, ""));
         }
 
         private void recordName(String name) {

@@ -6,11 +6,12 @@ import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.WatchedInstances;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * Converts the states of a namespace watch into snapshots. If the revision decreases, the registry has lost its data or was restored.
@@ -47,14 +48,10 @@ final class NamespaceSnapshots {
                         || current.instances().containsKey(each.instance().key()));
         if (dropped || current != last) {
             last = current;
-            snapshot = ServiceSnapshot.registry(
-                    current.revision(),
-                    Stream.concat(
-                                    current.all().stream(),
-                                    retained.values().stream().map(Retained::instance))
-                            .sorted(Comparator.comparing(Instance::key))
-                            .toList(),
-                    EmptyReason.NO_SUCH_SERVICE);
+            List<Instance> all = new ArrayList<>(current.all());
+            retained.values().forEach(each -> all.add(each.instance()));
+            all.sort(Comparator.comparing(Instance::key));
+            snapshot = ServiceSnapshot.registry(current.revision(), all, EmptyReason.NO_SUCH_SERVICE);
         }
         return snapshot;
     }

@@ -42,11 +42,9 @@ public final class TemplateRenderer {
         if (!known.equals(rendered)) { // cheap: an unchanged snapshot is the same object
             Map<Path, String> output = new LinkedHashMap<>();
             Set<String> current = new LinkedHashSet<>();
-            templates.forEach((file, template) -> output.put(
-                    file,
-                    template.render(
-                            query -> TemplateSectionInstances.of(Objects.requireNonNull(known.get(query))),
-                            current::add)));
+            Function<ViewQuery, TemplateSectionInstances> sections =
+                    query -> TemplateSectionInstances.of(Objects.requireNonNull(known.get(query)));
+            templates.forEach((file, template) -> output.put(file, template.render(sections, current::add)));
             current.stream().filter(warning -> !warned.contains(warning)).forEach(warnings);
             warned = current;
             texts = output;

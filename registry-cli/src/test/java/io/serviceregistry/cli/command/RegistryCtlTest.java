@@ -277,7 +277,8 @@ class RegistryCtlTest {
     private ProcessContext context() {
         return new ProcessContext(
                 environment,
-                InstallationPaths.ofCheckout(checkout),
+                new InstallationPaths(
+                        checkout.resolve("registry-node/target/dist/lib"), checkout.resolve(".local-cluster")),
                 "bin/registryctl",
                 Path.of("/"),
                 terminal.terminal(),

@@ -101,7 +101,8 @@ class ReleasedCommandsClusterTest {
     private ProcessContext context(RecordingTerminal terminal) {
         return new ProcessContext(
                 Map.of(),
-                InstallationPaths.ofCheckout(directory),
+                new InstallationPaths(
+                        directory.resolve("registry-node/target/dist/lib"), directory.resolve(".local-cluster")),
                 "bin/registryctl",
                 directory,
                 terminal.terminal(),

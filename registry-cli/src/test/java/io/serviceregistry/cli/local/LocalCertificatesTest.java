@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocalCertificatesTest {
-    private static final LocalClusterSpec SPEC = new LocalClusterSpec(3, 10_000).withTls(true);
+    private static final LocalClusterSpec SPEC =
+            new LocalClusterSpec(3, 10_000, LocalClusterSpec.DEFAULT_CLUSTER_ID, true, false, false);
+    private static final LocalClusterSpec PLAINTEXT = new LocalClusterSpec(3, 10_000);
 
     private final ManualClock clock = new ManualClock();
     private LocalClusterFolder folder;
@@ -47,7 +49,7 @@ class LocalCertificatesTest {
 
     @Test
     void stoppedClusterCanEnableTlsAndDeleteRemovesItsCertificates() throws Exception {
-        folder.create(SPEC.withTls(false));
+        folder.create(PLAINTEXT);
         Files.createDirectories(folder.of(SPEC.nodes().get(0)).data());
         LocalCluster cluster = LocalCluster.findOrCreate(folder, SPEC, clock);
         ensureAndRead();
@@ -61,7 +63,7 @@ class LocalCertificatesTest {
         folder.certs().init(List.of(), clock.now());
         assertThatThrownBy(() -> LocalCluster.findOrCreate(folder, SPEC, clock))
                 .hasMessageContaining("does not belong to the local cluster");
-        LocalCluster.findOrCreate(folder, SPEC.withTls(false), clock).delete();
+        LocalCluster.findOrCreate(folder, PLAINTEXT, clock).delete();
         assertThat(folder.certs().caKey()).exists();
     }
 

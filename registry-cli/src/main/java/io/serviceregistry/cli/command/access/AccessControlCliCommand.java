@@ -81,11 +81,7 @@ public final class AccessControlCliCommand extends CommandGroup {
     }
 
     private static void print(CliInvocationContext session, MissingPermissionsReport report) {
-        session.print(
-                AccessControlJson.check(report),
-                () -> session.terminal()
-                        .print(AccessControlFormatter.check(
-                                report, session.terminal().style())));
+        session.print(AccessControlJson.check(report), AccessControlFormatter.check(report, session.style()));
     }
 
     private static void set(CliInvocationContext session, AccessMode mode) {

@@ -14,6 +14,7 @@ import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.CertsJson;
 import io.serviceregistry.cli.output.text.CertificateFormatter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -123,16 +124,10 @@ public final class CertsCommand extends CommandGroup {
             CertsFolder folder = requireCa(new CertsFolder(dir));
             WorkloadIdentity client = new WorkloadIdentity(clusterId == null ? Add.clusterOf(folder) : clusterId, name);
             AtomicOutputFile.requireReplaceable(folder.clientCertificateOf(name), force);
-            printIssued(
-                    session,
-                    folder,
-                    List.of(),
-                    folder.issueForClients(List.of(client), session.clock().now()),
-                    List.of(
-                            "Copy the client's directory to the client, and grant it permissions:",
-                            "  "
-                                    + session.suggest(
-                                            "grant set " + client.uri() + " --allow register,discover:" + name)));
+            var issued = folder.issueForClients(List.of(client), session.clock().now());
+            String grant = session.suggest("grant set " + client.uri() + " --allow register,discover:" + name);
+            String copy = "Copy the client's directory to the client, and grant it permissions:";
+            printIssued(session, folder, List.of(), issued, List.of(copy, "  " + grant));
         }
     }
 
@@ -168,13 +163,10 @@ public final class CertsCommand extends CommandGroup {
                         "NO_FILE",
                         dir + " has no node certificates: issue one with 'certs add'");
             }
-            printIssued(
-                    session,
-                    folder,
-                    folder.issue(nodes, session.clock().now()),
-                    folder.issueForClients(clients, session.clock().now()),
-                    List.of(
-                            "Copy each directory to its node or client again. The new files are reloaded without a restart."));
+            Instant now = session.clock().now();
+            String copy =
+                    "Copy each directory to its node or client again. The new files are reloaded without a restart.";
+            printIssued(session, folder, folder.issue(nodes, now), folder.issueForClients(clients, now), List.of(copy));
         }
     }
 

@@ -27,13 +27,7 @@ public final class TokenCliCommand extends CommandGroup {
                 "Works offline. The token has all permissions on every node whose auth.operators file"
                         + " contains the line."
             })
-    public static final class New extends CliCommand {
-
-        @Parameters(
-                index = "0",
-                paramLabel = "NAME",
-                description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
-        private String name = "";
+    public static final class New extends NamedTokenCommand {
 
         @Mixin
         private NewTokenWriter output = new NewTokenWriter();
@@ -67,13 +61,7 @@ public final class TokenCliCommand extends CommandGroup {
                 "Create a token with the given permissions.",
                 "The token is shown only once, because the registry stores only its hash."
             })
-    public static final class Create extends CliCommand {
-
-        @Parameters(
-                index = "0",
-                paramLabel = "NAME",
-                description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
-        private String name = "";
+    public static final class Create extends NamedTokenCommand {
 
         @Mixin
         private GrantOptions grant = new GrantOptions();
@@ -104,22 +92,25 @@ public final class TokenCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            GrantListAndRevoke.list(session, "token:", consistency.options());
+            GrantCliCommand.list(session, "token:", consistency.options());
         }
     }
 
     @Command(name = "revoke", description = "Revoke a token on all nodes.")
-    public static final class Revoke extends CliCommand {
+    public static final class Revoke extends NamedTokenCommand {
+
+        @Override
+        protected void execute() {
+            GrantCliCommand.revoke(session, name.startsWith("token:") ? name : "token:" + name);
+        }
+    }
+
+    private abstract static class NamedTokenCommand extends CliCommand {
 
         @Parameters(
                 index = "0",
                 paramLabel = "NAME",
                 description = "Token name: 1 to 64 characters from [A-Za-z0-9._-].")
-        private String name = "";
-
-        @Override
-        protected void execute() {
-            GrantListAndRevoke.revoke(session, name.startsWith("token:") ? name : "token:" + name);
-        }
+        String name = "";
     }
 }

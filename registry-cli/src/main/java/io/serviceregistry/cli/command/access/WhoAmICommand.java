@@ -13,8 +13,6 @@ public final class WhoAmICommand extends CliCommand {
     @Override
     protected void execute() {
         Identity identity = session.client().whoAmI();
-        session.print(
-                AccessControlJson.identity(identity),
-                () -> session.terminal().print(AccessControlFormatter.identity(identity)));
+        session.print(AccessControlJson.identity(identity), AccessControlFormatter.identity(identity));
     }
 }

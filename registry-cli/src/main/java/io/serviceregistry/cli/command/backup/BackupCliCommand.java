@@ -97,7 +97,7 @@ public final class BackupCliCommand extends CommandGroup {
         @Override
         protected void execute() throws IOException {
             BackupSummary summary = verified(session, file);
-            session.print(json(file, summary), () -> session.terminal().print(table(summary)));
+            session.print(json(file, summary), table(summary));
         }
 
         private static TextTable table(BackupSummary summary) {
@@ -223,7 +223,7 @@ public final class BackupCliCommand extends CommandGroup {
             report.add(result.message());
             ObjectNode json = json(file, verified(session, file));
             report.forEach(json.putArray("report")::add);
-            session.print(json, () -> session.terminal().print(report));
+            session.print(json, report);
         }
     }
 

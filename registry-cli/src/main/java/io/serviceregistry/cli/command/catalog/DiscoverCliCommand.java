@@ -4,7 +4,6 @@ import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.InstanceFilterOption;
 import io.serviceregistry.cli.command.option.NamespaceOption;
-import io.serviceregistry.cli.command.option.PageOptions;
 import io.serviceregistry.cli.command.option.PreferredZoneOptions;
 import io.serviceregistry.cli.command.option.SelectorOption;
 import io.serviceregistry.cli.output.json.ServiceJson;
@@ -17,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code discover} command, which lists the instances of a service. */
@@ -40,8 +40,17 @@ public final class DiscoverCliCommand extends CliCommand {
     @ArgGroup(exclusive = false)
     private @Nullable PreferredZoneOptions zone;
 
-    @Mixin
-    private PageOptions page = new PageOptions();
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "Maximum number of instances to list. The output includes the total number of matches.")
+    private int limit;
+
+    @Option(
+            names = "--page-token",
+            paramLabel = "TOKEN",
+            description = "Fetch the next page, using the next_page_token from the previous JSON output.")
+    private String pageToken = "";
 
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
@@ -56,8 +65,9 @@ public final class DiscoverCliCommand extends CliCommand {
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
                 .withSelector(selector.value())
                 .withRead(consistency.options());
-        ServiceQuery query = page.applyTo(zone == null ? allZones : zone.applyTo(allZones));
-        ServiceInstances found = session.client().discover(query);
+        ServiceQuery query = zone == null ? allZones : zone.applyTo(allZones);
+        ServiceInstances found =
+                session.client().discover(query.withLimit(limit).withPageToken(pageToken));
         session.print(ServiceJson.of(namespace.value(), found), () -> print(found));
     }
 

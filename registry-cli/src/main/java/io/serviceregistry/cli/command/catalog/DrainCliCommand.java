@@ -25,7 +25,7 @@ public final class DrainCliCommand extends CliCommand {
 
     @Override
     protected void execute() {
-        StatusOverrideRunner.set(session, options.request(scope.scope(), EffectiveStatus.DRAINING, session));
+        StatusOverrideCliCommand.set(session, options.request(scope.scope(), EffectiveStatus.DRAINING, session));
     }
 
     @Command(
@@ -41,7 +41,7 @@ public final class DrainCliCommand extends CliCommand {
 
         @Override
         protected void execute() {
-            StatusOverrideRunner.clear(session, scope.scope());
+            StatusOverrideCliCommand.clear(session, scope.scope());
         }
     }
 }

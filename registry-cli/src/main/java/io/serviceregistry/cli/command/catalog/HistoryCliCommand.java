@@ -64,13 +64,8 @@ public final class HistoryCliCommand extends CliCommand {
     }
 
     private HistoryQuery query(int remaining, String pageToken) {
-        return new HistoryQuery(
-                namespace.value(),
-                service,
-                instance,
-                Math.min(remaining, PagedListing.PAGE_SIZE),
-                pageToken,
-                consistency.options());
+        int pageSize = Math.min(remaining, PagedListing.PAGE_SIZE);
+        return new HistoryQuery(namespace.value(), service, instance, pageSize, pageToken, consistency.options());
     }
 
     private void print(List<HistoryEntry> entries, boolean more) {

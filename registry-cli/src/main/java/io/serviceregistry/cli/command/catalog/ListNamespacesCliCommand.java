@@ -3,8 +3,8 @@ package io.serviceregistry.cli.command.catalog;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
-import io.serviceregistry.cli.output.json.NamespaceJson;
-import io.serviceregistry.cli.output.text.NamespaceFormatter;
+import io.serviceregistry.cli.output.json.ServiceJson;
+import io.serviceregistry.cli.output.text.ServiceFormatter;
 import io.serviceregistry.client.NamespacePage;
 import io.serviceregistry.client.NamespaceSummary;
 import io.serviceregistry.client.NamespacesQuery;
@@ -27,10 +27,7 @@ public final class ListNamespacesCliCommand extends CliCommand {
                 NamespacePage::namespaces,
                 NamespacePage::nextPageToken,
                 NamespacePage::header);
-        all.print(
-                session,
-                NamespaceJson.of(all.header(), all.items()),
-                NamespaceFormatter::table,
-                "No namespace has an instance.");
+        var json = ServiceJson.namespaces(all.header(), all.items());
+        all.print(session, json, ServiceFormatter::namespaces, "No namespace has an instance.");
     }
 }

@@ -32,10 +32,7 @@ public final class ListServicesCliCommand extends CliCommand {
                 ServicePage::services,
                 ServicePage::nextPageToken,
                 ServicePage::header);
-        all.print(
-                session,
-                ServiceJson.of(namespace.value(), all.header(), all.items()),
-                ServiceFormatter::services,
-                "No services in namespace " + namespace.value() + ".");
+        var json = ServiceJson.of(namespace.value(), all.header(), all.items());
+        all.print(session, json, ServiceFormatter::services, "No services in namespace " + namespace.value() + ".");
     }
 }

@@ -5,7 +5,6 @@ import io.serviceregistry.cli.command.option.InstanceArguments;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.WriteResultJson;
-import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RenewalStatus;
 import io.serviceregistry.client.Renewals;
 import java.util.List;
@@ -31,10 +30,7 @@ public final class RenewCliCommand extends CliCommand {
     protected void execute() {
         long leaseId = lease != null
                 ? lease
-                : session.client()
-                        .getInstance(instance.key(), ReadOptions.linearizable())
-                        .instance()
-                        .leaseId();
+                : session.client().getInstance(instance.key()).instance().leaseId();
         Renewals renewals = session.client().renew(List.of(leaseId));
         RenewalStatus status = renewals.outcomes().getOrDefault(leaseId, RenewalStatus.UNRECOGNIZED);
         throwUnlessRenewed(leaseId, status);

@@ -33,12 +33,7 @@ public final class ShowInstanceCliCommand extends CliCommand {
         if (response.header().isAgeUnknown()) {
             session.terminal().notice("From " + ServiceFormatter.source(response.header()));
         }
-        session.print(
-                InstanceJson.of(instance),
-                () -> session.terminal()
-                        .print(InstanceFormatter.details(
-                                instance,
-                                response.header().registryTimeMillis(),
-                                session.terminal().style())));
+        long now = response.header().registryTimeMillis();
+        session.print(InstanceJson.of(instance), InstanceFormatter.details(instance, now, session.style()));
     }
 }

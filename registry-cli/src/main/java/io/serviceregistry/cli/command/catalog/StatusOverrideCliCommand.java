@@ -1,15 +1,22 @@
 package io.serviceregistry.cli.command.catalog;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.CliInvocationContext;
 import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.PagedListing;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.OverrideOptions;
 import io.serviceregistry.cli.command.option.OverrideScopeArguments;
 import io.serviceregistry.cli.output.json.StatusOverrideJson;
+import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.cli.output.text.StatusOverrideFormatter;
+import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.OverrideAnswer;
 import io.serviceregistry.client.OverridePage;
+import io.serviceregistry.client.OverrideRequest;
+import io.serviceregistry.client.OverrideScope;
 import io.serviceregistry.client.OverridesQuery;
 import io.serviceregistry.client.StatusOverride;
 import picocli.CommandLine.Command;
@@ -51,7 +58,7 @@ public final class StatusOverrideCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            StatusOverrideRunner.set(session, options.request(scope.scope(), status, session));
+            set(session, options.request(scope.scope(), status, session));
         }
     }
 
@@ -68,7 +75,7 @@ public final class StatusOverrideCliCommand extends CommandGroup {
 
         @Override
         protected void execute() {
-            StatusOverrideRunner.clear(session, scope.scope());
+            clear(session, scope.scope());
         }
     }
 
@@ -95,12 +102,25 @@ public final class StatusOverrideCliCommand extends CommandGroup {
                     OverridePage::overrides,
                     OverridePage::nextPageToken,
                     OverridePage::header);
-            all.print(
-                    session,
-                    StatusOverrideJson.of(all.header(), all.items()),
-                    overrides -> StatusOverrideFormatter.table(
-                            overrides, all.header().registryTimeMillis()),
-                    "No overrides.");
+            var json = StatusOverrideJson.of(all.header(), all.items());
+            long now = all.header().registryTimeMillis();
+            all.print(session, json, overrides -> StatusOverrideFormatter.table(overrides, now), "No overrides.");
         }
+    }
+
+    static void set(CliInvocationContext session, OverrideRequest request) {
+        OverrideAnswer response = session.client().overrideStatus(request);
+        ObjectNode json = WriteResultJson.of(request.scope())
+                .put("status", request.status().name())
+                .put("revision", response.header().revision());
+        response.registered().ifPresent(registered -> json.put("registered", registered));
+        session.print(json, StatusOverrideFormatter.set(request, response));
+    }
+
+    static void clear(CliInvocationContext session, OverrideScope scope) {
+        AnswerHeader header = session.client().clearOverride(scope);
+        session.print(
+                WriteResultJson.of(scope).put("revision", header.revision()),
+                "Cleared the override of " + scope + ": revision " + header.revision());
     }
 }

@@ -85,9 +85,7 @@ public final class WatchCliCommand extends CliCommand {
             if (session.isJson()) {
                 session.terminal().print(TerminalEscaper.json(WatchEventJson.synced(current)));
             } else {
-                session.terminal()
-                        .print(WatchEventFormatter.synced(
-                                current, session.terminal().style()));
+                session.terminal().print(WatchEventFormatter.synced(current, session.style()));
             }
             printed.complete(null);
         }
@@ -98,9 +96,7 @@ public final class WatchCliCommand extends CliCommand {
                 WatchEventJson.changes(changes)
                         .forEach(line -> session.terminal().print(TerminalEscaper.json(line)));
             } else {
-                session.terminal()
-                        .print(WatchEventFormatter.changes(
-                                changes, session.terminal().style()));
+                session.terminal().print(WatchEventFormatter.changes(changes, session.style()));
             }
         }
 

@@ -39,6 +39,6 @@ public final class ChangeClusterPortsCommand extends CliCommand {
         previous.stopAll();
         LocalCluster cluster = previous.moved(plan);
         ClusterStatusReport report = new LocalNodeStarter(session, cluster).run(plan.nodes(), restart);
-        session.print(NodeStatusJson.of(report), () -> session.terminal().print(ClusterStatusFormatter.table(report)));
+        session.print(NodeStatusJson.of(report), ClusterStatusFormatter.table(report));
     }
 }

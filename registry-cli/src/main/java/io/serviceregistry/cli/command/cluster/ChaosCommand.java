@@ -1,6 +1,5 @@
 package io.serviceregistry.cli.command.cluster;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.chaos.ChaosPlan;
 import io.serviceregistry.cli.chaos.ChaosReport;
@@ -128,28 +127,22 @@ public final class ChaosCommand extends CliCommand {
         json.put("seed", plan.seed());
         json.put("clean", report.isClean());
         report.counts().forEach((item, count) -> json.put(item.replace(' ', '_'), count));
-        ArrayNode skipped = json.putArray("skipped");
-        report.skipped().forEach(skipped::add);
-        ArrayNode violations = json.putArray("violations");
-        report.violations().forEach(violations::add);
+        report.skipped().forEach(json.putArray("skipped")::add);
+        report.violations().forEach(json.putArray("violations")::add);
         session.print(json, () -> {
             TextTable table = new TextTable("WHAT", "HOW OFTEN");
             report.counts().forEach((item, count) -> table.row(item, "%,d".formatted(count)));
             session.terminal().print(table);
             report.skipped().forEach(item -> session.terminal().print("SKIPPED: " + item));
             report.violations().forEach(item -> session.terminal().print("VIOLATION " + item));
-            session.terminal()
-                    .print(
-                            report.isClean()
-                                    ? "CLEAN: no guarantee was violated"
-                                    : "NOT CLEAN: " + report.violations().size() + " violations");
+            String notClean = "NOT CLEAN: " + report.violations().size() + " violations";
+            session.terminal().print(report.isClean() ? "CLEAN: no guarantee was violated" : notClean);
             String names = plan.kinds().stream()
                     .map(kind -> kind.name().toLowerCase(Locale.ROOT))
                     .collect(Collectors.joining(","));
-            session.terminal()
-                    .print("To repeat this run: "
-                            + session.suggest("chaos --seed " + plan.seed() + " --faults " + plan.faults() + " --kinds "
-                                    + names + " --leases " + plan.leases()));
+            String command = "chaos --seed " + plan.seed() + " --faults " + plan.faults() + " --kinds " + names
+                    + " --leases " + plan.leases();
+            session.terminal().print("To repeat this run: " + session.suggest(command));
         });
     }
 }

@@ -42,11 +42,8 @@ public final class ClusterDownCommand extends CliCommand {
     }
 
     private void print(StopReport report, boolean deleted) {
-        session.terminal()
-                .print(
-                        report.stopped().isEmpty()
-                                ? "No node was running."
-                                : "Stopped " + String.join(", ", report.stopped()) + '.');
+        String stopped = "Stopped " + String.join(", ", report.stopped()) + '.';
+        session.terminal().print(report.stopped().isEmpty() ? "No node was running." : stopped);
         if (!report.killed().isEmpty()) {
             session.terminal().print("Killed after the shutdown timeout: " + String.join(", ", report.killed()) + '.');
         }

@@ -3,6 +3,7 @@ package io.serviceregistry.cli.command.cluster;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.json.NodeStatusJson;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
 import io.serviceregistry.cli.output.text.ClusterStatusFormatter;
@@ -53,17 +54,14 @@ public final class ClusterStatusCommand extends CliCommand {
     }
 
     private void print(ClusterStatusReport report, List<String> handshakeFailures) {
+        Terminal terminal = session.terminal();
         session.print(NodeStatusJson.of(report), () -> {
-            session.terminal().print(ClusterStatusFormatter.table(report));
-            ClusterStatusFormatter.restarts(report).forEach(session.terminal()::print);
-            session.terminal()
-                    .print(TlsStatusFormatter.lines(
-                            report, session.clock().now(), session.terminal().style()));
-            AccessControlFormatter.findModes(report).ifPresent(session.terminal()::print);
-            handshakeFailures.forEach(session.terminal()::notice);
-            session.terminal()
-                    .print(ClusterStatusFormatter.summary(
-                            report, session.terminal().style()));
+            terminal.print(ClusterStatusFormatter.table(report));
+            ClusterStatusFormatter.restarts(report).forEach(terminal::print);
+            terminal.print(TlsStatusFormatter.lines(report, session.clock().now(), session.style()));
+            AccessControlFormatter.findModes(report).ifPresent(terminal::print);
+            handshakeFailures.forEach(terminal::notice);
+            terminal.print(ClusterStatusFormatter.summary(report, session.style()));
         });
         exitWith((report.isHealthy() ? CliExitCode.OK : CliExitCode.FAILED).number());
     }
@@ -74,12 +72,11 @@ public final class ClusterStatusCommand extends CliCommand {
         if (explicit.isEmpty()) {
             return ClusterInspector.of(session, session.localCluster());
         }
+        Duration timeout = session.options().timeout();
         return session.findLocalCluster()
                 .filter(cluster -> cluster.spec().grpcAddresses().containsAll(explicit.get()))
                 .filter(cluster -> cluster.isRunning()
-                        || explicit.get().stream()
-                                .noneMatch(address -> ClusterInspector.isListening(
-                                        address, session.options().timeout())))
+                        || explicit.get().stream().noneMatch(address -> ClusterInspector.isListening(address, timeout)))
                 .map(cluster -> ClusterInspector.of(session, cluster))
                 .orElseGet(() -> ClusterInspector.of(session, explicit.get()));
     }

@@ -42,12 +42,10 @@ final class LocalNodeStarter {
         List<LocalNodeProcess> started = cluster.start(
                 nodes, NodeCommandLine.ofThisProcess(), session.nodeDistribution(), restart.supervision());
         if (!started.isEmpty()) {
+            List<String> ids =
+                    started.stream().map(process -> process.node().id()).toList();
             session.terminal()
-                    .notice("Starting "
-                            + started.stream()
-                                    .map(process -> process.node().id())
-                                    .collect(Collectors.joining(", "))
-                            + "; logs in " + cluster.root() + "/*/node.log");
+                    .notice("Starting " + String.join(", ", ids) + "; logs in " + cluster.root() + "/*/node.log");
         }
         return await(nodes.stream().map(LocalNode::id).collect(Collectors.toSet()), started);
     }

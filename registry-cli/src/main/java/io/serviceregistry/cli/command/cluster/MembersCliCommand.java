@@ -24,7 +24,7 @@ public final class MembersCliCommand extends CommandGroup {
         @Override
         protected void execute() {
             Members members = session.client().listMembers();
-            session.print(json(members), () -> session.terminal().print(table(members)));
+            session.print(json(members), table(members));
         }
 
         private static TextTable table(Members members) {

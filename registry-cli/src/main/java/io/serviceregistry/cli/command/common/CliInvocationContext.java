@@ -3,12 +3,15 @@ package io.serviceregistry.cli.command.common;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.local.LocalCluster;
 import io.serviceregistry.cli.local.LocalClusterFolder;
+import io.serviceregistry.cli.local.LocalNodeProcess;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.ColorMode;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.cli.output.Terminal;
 import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.text.ShellQuoting;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.client.RegistryClient;
@@ -34,6 +37,10 @@ public final class CliInvocationContext {
 
     public Terminal terminal() {
         return context.terminal();
+    }
+
+    public ColorMode style() {
+        return terminal().style();
     }
 
     public CliClock clock() {
@@ -68,7 +75,14 @@ public final class CliInvocationContext {
         }
     }
 
-    /** Prints the result of a command: the JSON in JSON mode, otherwise the line. */
+    public void print(ObjectNode json, TextTable table) {
+        print(json, () -> terminal().print(table));
+    }
+
+    public void print(ObjectNode json, List<String> lines) {
+        print(json, () -> terminal().print(lines));
+    }
+
     public void print(ObjectNode json, String line) {
         print(json, () -> terminal().print(line));
     }
@@ -100,12 +114,18 @@ public final class CliInvocationContext {
 
     /** Returns the addresses from {@code --address} or {@code REGISTRY_ADDRESSES}, or empty if neither is set. */
     public Optional<List<String>> explicitAddresses() {
-        return new NodeAddressResolver(context, this).findExplicit();
+        return Optional.of(options.addresses())
+                .filter(given -> !given.isEmpty())
+                .or(() -> context.variable("REGISTRY_ADDRESSES").map(value -> List.of(value.split(","))))
+                .map(named -> named.stream()
+                        .map(String::strip)
+                        .filter(address -> !address.isEmpty())
+                        .toList());
     }
 
     /** Returns the addresses of all known nodes, including stopped nodes of the local cluster. */
     public List<String> allAddresses() {
-        return new NodeAddressResolver(context, this).all();
+        return explicitAddresses().orElseGet(() -> defaultCluster().spec().grpcAddresses());
     }
 
     /**
@@ -133,16 +153,41 @@ public final class CliInvocationContext {
                 .build();
     }
 
+    /** Returns the addresses for a single call. Stopped nodes of a local cluster are omitted, so no attempt is wasted on them. */
     private List<String> addressesForOneCall() {
-        return new NodeAddressResolver(context, this).running();
+        return explicitAddresses().orElseGet(() -> runningNodes(defaultCluster()));
     }
 
-    /** Creates a long-lived client, whose address list also includes the nodes that are currently stopped. */
+    private List<String> runningNodes(LocalCluster cluster) {
+        List<String> running = cluster.processes().stream()
+                .filter(process -> process.state() == LocalNodeProcess.State.RUNNING)
+                .map(process -> process.node().grpcAddress())
+                .toList();
+        if (running.isEmpty()) {
+            throw new CliException(
+                    CliExitCode.UNAVAILABLE,
+                    "LOCAL_CLUSTER_STOPPED",
+                    "no node of the local cluster in " + cluster.root() + " is running: start it with '"
+                            + suggest("cluster up") + "'");
+        }
+        return running;
+    }
+
+    private LocalCluster defaultCluster() {
+        return findLocalCluster()
+                .orElseThrow(() -> new CliException(
+                        CliExitCode.USAGE,
+                        "NO_ADDRESS",
+                        "no registry address: pass --address HOST:PORT, set REGISTRY_ADDRESSES, or start a local cluster with '"
+                                + suggest("cluster up") + "'"));
+    }
+
+    /** Creates a long-lived client, whose address list also includes the stopped nodes, because they may come back. */
     public RegistryClient connectLongLived() {
         return connect(allAddresses());
     }
 
-    /** Creates a client for addresses that {@link NodeAddressResolver} returned. Any of these nodes may serve a call. */
+    /** Creates a client for explicit addresses or those of the local cluster. Any of these nodes may serve a call. */
     public RegistryClient connect(List<String> addresses) {
         return builder(addresses, credentialsResolver.forDefaultNodes()).build();
     }

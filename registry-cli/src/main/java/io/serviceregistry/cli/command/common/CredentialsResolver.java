@@ -35,7 +35,7 @@ public final class CredentialsResolver {
         this.session = session;
     }
 
-    /** Returns the credentials for the nodes that {@link NodeAddressResolver} selects. */
+    /** Returns the credentials for the nodes named by the options or the environment, or else for the local cluster. */
     public CliCredentials forDefaultNodes() {
         return session.explicitAddresses()
                 .map(this::of)
@@ -102,13 +102,12 @@ public final class CredentialsResolver {
                 .or(() -> environment.apply("REGISTRY_TOKEN_FILE"))
                 .map(name -> file("--token-file", name))
                 .orElse(null);
+        if (file != null && (Files.isRegularFile(file) || !Files.exists(file))) {
+            return new CliCredentials(tls, file, null);
+        }
         if (file != null) {
-            return Files.isRegularFile(file) || !Files.exists(file)
-                    ? new CliCredentials(tls, file, null)
-                    : new CliCredentials(
-                            tls,
-                            null,
-                            pipedTokens.computeIfAbsent(file, pipe -> new String(bytes(pipe), StandardCharsets.UTF_8)));
+            String piped = pipedTokens.computeIfAbsent(file, pipe -> new String(bytes(pipe), StandardCharsets.UTF_8));
+            return new CliCredentials(tls, null, piped);
         }
         String token = environment.apply("REGISTRY_TOKEN").orElse(null);
         if (token != null || tls == null || tls.certificate().isPresent() || !onlyLocalNodes) {

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -120,5 +121,15 @@ public final class GlobalOptions {
     /** Returns {@code --timeout} if it was given, for operations that need longer than a call by default. */
     public Duration timeoutOr(Duration fallback) {
         return timeout == null ? fallback : timeout;
+    }
+
+    private enum OutputFormat {
+        TABLE,
+        JSON;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 }

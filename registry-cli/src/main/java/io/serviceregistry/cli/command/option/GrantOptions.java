@@ -43,14 +43,12 @@ public final class GrantOptions {
         if (lifetime != null && Duration.ZERO.equals(lifetime.duration())) {
             throw new IllegalArgumentException("--for: 0s (expected: a longer time, or never)");
         }
-        return new GrantRequest(
-                who,
-                rules.stream()
-                        .filter(rule -> !rule.equalsIgnoreCase("none"))
-                        .map(Rule::parse)
-                        .toList(),
-                note,
-                lifetime == null ? null : Objects.requireNonNullElse(lifetime.duration(), Duration.ZERO),
-                tokenHash);
+        List<Rule> parsed = rules.stream()
+                .filter(rule -> !rule.equalsIgnoreCase("none"))
+                .map(Rule::parse)
+                .toList();
+        Duration expiresAfter =
+                lifetime == null ? null : Objects.requireNonNullElse(lifetime.duration(), Duration.ZERO);
+        return new GrantRequest(who, parsed, note, expiresAfter, tokenHash);
     }
 }

@@ -102,12 +102,8 @@ public final class ProbeOptions {
     public List<Check> allChecks(List<Check> reported) {
         requireKind(List.of(Probe.Kind.HTTP), "--probe-method", "--probe-status", "--probe-body");
         requireKind(List.of(Probe.Kind.HTTP, Probe.Kind.GRPC), "--probe-header", "--probe-skip-verify");
-        requireKind(
-                List.of(Probe.Kind.TCP, Probe.Kind.HTTP, Probe.Kind.GRPC),
-                "--probe-interval",
-                "--probe-timeout",
-                "--probe-successes",
-                "--probe-failures");
+        List<Probe.Kind> anyKind = List.of(Probe.Kind.TCP, Probe.Kind.HTTP, Probe.Kind.GRPC);
+        requireKind(anyKind, "--probe-interval", "--probe-timeout", "--probe-successes", "--probe-failures");
         List<Check> all = new ArrayList<>(reported);
         probed.forEach(check -> all.add(Check.probed(check.name(), withSettings(probeOf(check)))));
         Duration after = removeAfter;

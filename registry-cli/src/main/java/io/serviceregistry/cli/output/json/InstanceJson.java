@@ -16,7 +16,7 @@ public final class InstanceJson {
 
     public static ObjectNode of(Instance instance) {
         InstanceSpec spec = instance.spec();
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = WriteResultJson.empty();
         json.put("instance_id", spec.key().instanceId());
         json.put("namespace", spec.key().namespace());
         json.put("service", spec.key().service());
@@ -25,13 +25,13 @@ public final class InstanceJson {
         json.put("healthy", instance.healthy());
         json.put("held", instance.held());
         json.set("override", StatusOverrideJson.of(instance.override()));
-        json.set("endpoints", endpoints(spec));
+        ArrayNode endpoints = json.putArray("endpoints");
+        spec.endpoints()
+                .forEach(each -> endpoints.addObject().put("name", each.name()).put("uri", each.uri()));
         json.put("zone", spec.zone());
         json.put("weight", spec.weight());
-        ArrayNode tags = json.putArray("tags");
-        spec.tags().forEach(tags::add);
-        ObjectNode metadata = json.putObject("metadata");
-        spec.metadata().forEach(metadata::put);
+        spec.tags().forEach(json.putArray("tags")::add);
+        spec.metadata().forEach(json.putObject("metadata")::put);
         json.set("checks", checks(spec));
         json.put("lease_id", instance.leaseId());
         putMillis(json, "ttl_millis", spec.lease().ttl());
@@ -45,14 +45,6 @@ public final class InstanceJson {
         json.put("registered_at_millis", instance.registeredAtMillis());
         json.put("modified_at_millis", instance.modifiedAtMillis());
         return json;
-    }
-
-    private static ArrayNode endpoints(InstanceSpec spec) {
-        ArrayNode endpoints = JsonNodeFactory.instance.arrayNode();
-        spec.endpoints()
-                .forEach(endpoint ->
-                        endpoints.addObject().put("name", endpoint.name()).put("uri", endpoint.uri()));
-        return endpoints;
     }
 
     public static ArrayNode checks(InstanceSpec spec) {
@@ -70,8 +62,7 @@ public final class InstanceJson {
     }
 
     private static ObjectNode probe(Probe probe) {
-        ObjectNode json = JsonNodeFactory.instance
-                .objectNode()
+        ObjectNode json = WriteResultJson.empty()
                 .put("kind", probe.kind().name())
                 .put("endpoint", probe.endpoint())
                 .put("path", probe.path())

@@ -1,13 +1,13 @@
 package io.serviceregistry.cli.output.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.cluster.ClusterStatusReport;
 import io.serviceregistry.cli.cluster.DigestAtIndex;
 import io.serviceregistry.cli.cluster.MemberStatusReport;
 import io.serviceregistry.cli.local.SupervisorState;
 import io.serviceregistry.cli.output.text.AccessControlFormatter;
+import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.StateAgreement;
 import io.serviceregistry.client.TlsStatus;
@@ -20,7 +20,7 @@ public final class NodeStatusJson {
 
     /** Returns the output of {@code cluster status}. The state fields of a member that did not respond are null. */
     public static ObjectNode of(ClusterStatusReport report) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = WriteResultJson.empty();
         json.put("leader", report.leader().orElse(null));
         ArrayNode members = json.putArray("members");
         for (MemberStatusReport member : report.members()) {
@@ -49,14 +49,13 @@ public final class NodeStatusJson {
 
     /** Returns the entry of one node in the output of {@code status}. */
     public static ObjectNode of(String address, NodeStatus status) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = WriteResultJson.empty();
+        AnswerHeader header = status.header();
         json.put("address", address);
-        json.put("id", status.header().nodeId());
-        json.put("cluster", status.header().clusterId());
-        json.put("role", status.header().role().name().toLowerCase(Locale.ROOT));
-        json.put(
-                "leader",
-                status.header().leaderId().isEmpty() ? null : status.header().leaderId());
+        json.put("id", header.nodeId());
+        json.put("cluster", header.clusterId());
+        json.put("role", header.role().name().toLowerCase(Locale.ROOT));
+        json.put("leader", header.leaderId().isEmpty() ? null : header.leaderId());
         json.put("ready", status.ready());
         json.put("not_ready_reason", status.ready() ? null : status.notReadyReason());
         json.put("version", status.version());
@@ -64,24 +63,22 @@ public final class NodeStatusJson {
         json.put("supported_feature_level", status.supportedFeatureLevel());
         json.put("uptime_millis", status.uptime().toMillis());
         json.put("term", status.term());
-        json.put("log_index", status.header().logIndex());
+        json.put("log_index", header.logIndex());
         json.put("commit_index", status.commitIndex());
         json.put("snapshot_index", status.snapshotIndex());
         json.put("disk_slow_millis", status.diskSlow().toMillis());
         json.put("repairing", status.repairing());
-        json.put("revision", status.header().revision());
+        json.put("revision", header.revision());
         json.put("digest", status.stateDigest());
-        json.put("registry_time_millis", status.header().registryTimeMillis());
+        json.put("registry_time_millis", header.registryTimeMillis());
         json.put("services", status.services());
         json.put("instances", status.instances());
         json.put("leases", status.leases());
-        ArrayNode held = json.putArray("held_services");
-        status.heldServices().forEach(held::add);
+        status.heldServices().forEach(json.putArray("held_services")::add);
         StateAgreement agreement = status.agreement();
         json.put("compared_index", agreement.comparedIndex());
         json.put("agreed_index", agreement.agreedIndex());
-        ArrayNode notCompared = json.putArray("not_compared");
-        agreement.notCompared().forEach(notCompared::add);
+        agreement.notCompared().forEach(json.putArray("not_compared")::add);
         StateAgreement.Divergence divergence = agreement.divergence();
         if (divergence == null) {
             json.putNull("divergence");
@@ -98,8 +95,7 @@ public final class NodeStatusJson {
 
     /** Returns the entry of a node that did not respond, in the output of {@code status}. */
     public static ObjectNode unreachable(String address, String error) {
-        return JsonNodeFactory.instance
-                .objectNode()
+        return WriteResultJson.empty()
                 .put("address", address)
                 .put("ready", false)
                 .put("error", error);
@@ -107,8 +103,7 @@ public final class NodeStatusJson {
 
     /** Formats the TLS status. The expiry key has no {@code _at_millis} suffix, because that suffix is reserved for registry time. */
     private static ObjectNode tls(TlsStatus tls) {
-        return JsonNodeFactory.instance
-                .objectNode()
+        return WriteResultJson.empty()
                 .put("mode", tls.mode().name().toLowerCase(Locale.ROOT))
                 .put("certificate_expires_at", Objects.toString(tls.certificateExpiresAt(), null))
                 .put("plaintext_beyond_loopback", tls.plaintextBeyondLoopback());

@@ -1,20 +1,20 @@
 package io.serviceregistry.cli.output.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.client.AnswerHeader;
+import io.serviceregistry.client.NamespaceSummary;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceSummary;
 import java.util.List;
 
-/** Formats the results of {@code discover} and {@code services} as JSON. */
+/** Formats the results of {@code discover}, {@code services} and {@code namespaces} as JSON. */
 public final class ServiceJson {
     private ServiceJson() {}
 
     /** Returns the output of {@code discover}. The key {@code empty_reason} is present if and only if no instance matches. */
     public static ObjectNode of(String namespace, ServiceInstances found) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = WriteResultJson.empty();
         json.put("service", found.service());
         json.put("namespace", namespace);
         putHeader(json, found.header());
@@ -31,7 +31,7 @@ public final class ServiceJson {
 
     /** Returns the output of {@code services}. */
     public static ObjectNode of(String namespace, AnswerHeader header, List<ServiceSummary> summaries) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = WriteResultJson.empty();
         json.put("namespace", namespace);
         putHeader(json, header);
         ArrayNode services = json.putArray("services");
@@ -49,7 +49,7 @@ public final class ServiceJson {
     }
 
     /** Adds the revision, log index, node and age from a response header, and returns {@code json}. */
-    static ObjectNode putHeader(ObjectNode json, AnswerHeader header) {
+    private static ObjectNode putHeader(ObjectNode json, AnswerHeader header) {
         json.put("revision", header.revision());
         json.put("log_index", header.logIndex());
         json.put("node", header.nodeId());
@@ -58,6 +58,21 @@ public final class ServiceJson {
         }
         if (header.isAgeUnknown()) {
             json.put("age_unknown", true);
+        }
+        return json;
+    }
+
+    public static ObjectNode namespaces(AnswerHeader header, List<NamespaceSummary> summaries) {
+        ObjectNode json = putHeader(WriteResultJson.empty(), header);
+        ArrayNode list = json.putArray("namespaces");
+        for (NamespaceSummary summary : summaries) {
+            list.addObject()
+                    .put("namespace", summary.namespace())
+                    .put("services", summary.services())
+                    .put("impaired_services", summary.impairedServices())
+                    .put("held_services", summary.heldServices())
+                    .put("total", summary.total())
+                    .put("healthy", summary.healthy());
         }
         return json;
     }

@@ -1,7 +1,6 @@
 package io.serviceregistry.cli.output.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.OverrideScope;
@@ -15,7 +14,7 @@ public final class StatusOverrideJson {
 
     /** Returns the output of {@code override list}. */
     public static ObjectNode of(AnswerHeader header, List<StatusOverride> overrides) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = WriteResultJson.empty();
         json.put("revision", header.revision());
         json.put("log_index", header.logIndex());
         json.put("node", header.nodeId());
@@ -29,7 +28,7 @@ public final class StatusOverrideJson {
         if (override == null) {
             return null;
         }
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = WriteResultJson.empty();
         json.set("scope", scope(override.scope()));
         json.put("status", override.status().name());
         json.put("reason", override.reason());
@@ -40,7 +39,7 @@ public final class StatusOverrideJson {
 
     /** Returns the JSON object for the scope of an override: its kind, and the names that identify it. */
     static ObjectNode scope(OverrideScope scope) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        ObjectNode json = WriteResultJson.empty();
         if (scope instanceof OverrideScope.OfService on) {
             return json.put("kind", "SERVICE").put("namespace", on.namespace()).put("service", on.service());
         }

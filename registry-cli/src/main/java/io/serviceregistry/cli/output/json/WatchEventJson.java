@@ -1,7 +1,6 @@
 package io.serviceregistry.cli.output.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceChanges;
@@ -17,7 +16,7 @@ public final class WatchEventJson {
 
     /** Returns the {@code synced} object, which contains all watched instances. */
     public static ObjectNode synced(WatchedInstances watched) {
-        ObjectNode line = JsonNodeFactory.instance.objectNode();
+        ObjectNode line = WriteResultJson.empty();
         ObjectNode synced = line.putObject("synced");
         synced.put("revision", watched.revision());
         ArrayNode instances = synced.putArray("instances");
@@ -29,7 +28,7 @@ public final class WatchEventJson {
     public static List<ObjectNode> changes(InstanceChanges changes) {
         List<ObjectNode> lines = new ArrayList<>();
         for (InstanceEvent event : changes.events()) {
-            ObjectNode line = JsonNodeFactory.instance.objectNode();
+            ObjectNode line = WriteResultJson.empty();
             ObjectNode json = line.putObject("event");
             json.put("kind", event.kind().name());
             json.put("revision", event.revision());

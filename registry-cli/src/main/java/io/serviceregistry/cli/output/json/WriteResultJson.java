@@ -22,9 +22,7 @@ public final class WriteResultJson {
 
     /** Returns an object that identifies the modified instance. The caller adds the result fields. */
     public static ObjectNode of(InstanceKey key) {
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("namespace", key.namespace())
+        return empty().put("namespace", key.namespace())
                 .put("service", key.service())
                 .put("instance_id", key.instanceId());
     }

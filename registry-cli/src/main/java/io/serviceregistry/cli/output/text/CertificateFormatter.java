@@ -15,11 +15,7 @@ public final class CertificateFormatter {
         TextTable table = new TextTable("NODE", "CLUSTER", "EXPIRES", "HOSTS");
         for (NodeCertificate certificate : issued) {
             NodeSubjectAltNames names = certificate.names();
-            table.row(
-                    names.nodeId(),
-                    names.clusterId(),
-                    certificate.expiresAt().toString(),
-                    String.join(", ", names.hosts()));
+            table.row(names.nodeId(), names.clusterId(), certificate.expiresAt(), String.join(", ", names.hosts()));
         }
         return table;
     }
@@ -43,9 +39,9 @@ public final class CertificateFormatter {
             String name = client.workload().name();
             table.row(
                     client.workload().uri(),
-                    client.expiresAt().toString(),
-                    folder.clientCertificateOf(name).toString(),
-                    folder.clientKeyOf(name).toString());
+                    client.expiresAt(),
+                    folder.clientCertificateOf(name),
+                    folder.clientKeyOf(name));
         }
         return table;
     }

@@ -29,15 +29,15 @@ public final class InstanceFormatter {
                 new TextTable("ID", "STATUS", "ENDPOINT", "ZONE", "WEIGHT", "TAGS", "LEASE", "REMAINING", "LAPSES");
         for (Instance instance : instances) {
             table.row(
-                    Cell.of(instance.key().instanceId()),
+                    instance.key().instanceId(),
                     new Cell(statusLabel(instance), tone(instance.status())),
-                    Cell.of(firstEndpoint(instance)),
-                    Cell.of(orDash(instance.spec().zone())),
-                    Cell.of(Integer.toString(instance.spec().weight())),
-                    Cell.of(orDash(String.join(",", instance.spec().tags()))),
-                    Cell.of(Long.toString(instance.leaseId())),
-                    Cell.of(remaining(instance)),
-                    Cell.of(Integer.toString(instance.lapses())));
+                    firstEndpoint(instance),
+                    orDash(instance.spec().zone()),
+                    instance.spec().weight(),
+                    orDash(String.join(",", instance.spec().tags())),
+                    instance.leaseId(),
+                    remaining(instance),
+                    instance.lapses());
         }
         return table;
     }

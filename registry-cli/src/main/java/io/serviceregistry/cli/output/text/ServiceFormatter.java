@@ -6,13 +6,14 @@ import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.client.AnswerHeader;
 import io.serviceregistry.client.EmptyReason;
+import io.serviceregistry.client.NamespaceSummary;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceSummary;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Formats the results of {@code discover} and {@code services} as human-readable text. */
+/** Formats the results of {@code discover}, {@code services} and {@code namespaces} as human-readable text. */
 public final class ServiceFormatter {
     private ServiceFormatter() {}
 
@@ -70,13 +71,34 @@ public final class ServiceFormatter {
                     .collect(Collectors.joining(", "));
             table.row(
                     service.service(),
-                    new Cell(
-                            Integer.toString(service.healthy()),
-                            service.healthy() == 0 ? TerminalColorRole.BAD : TerminalColorRole.PLAIN),
+                    healthyCount(service.healthy()),
                     service.total(),
                     service.held() ? counts + " (held)" : counts,
                     service.modifiedRevision());
         }
         return table;
+    }
+
+    public static TextTable namespaces(List<NamespaceSummary> namespaces) {
+        TextTable table = new TextTable("NAMESPACE", "SERVICES", "NOT HEALTHY", "HELD", "HEALTHY", "TOTAL");
+        for (NamespaceSummary each : namespaces) {
+            table.row(
+                    each.namespace(),
+                    each.services(),
+                    warnIfNonZero(each.impairedServices()),
+                    warnIfNonZero(each.heldServices()),
+                    healthyCount(each.healthy()),
+                    each.total());
+        }
+        return table;
+    }
+
+    private static Cell warnIfNonZero(int services) {
+        return new Cell(
+                Integer.toString(services), services == 0 ? TerminalColorRole.PLAIN : TerminalColorRole.ATTENTION);
+    }
+
+    private static Cell healthyCount(int healthy) {
+        return new Cell(Integer.toString(healthy), healthy == 0 ? TerminalColorRole.BAD : TerminalColorRole.PLAIN);
     }
 }

@@ -37,10 +37,11 @@ public final class TlsStatusFormatter {
                     .collect(Collectors.joining(", ", "TLS: ", ".")));
         }
         String warning = style.paint(TerminalColorRole.ATTENTION, "Warning") + ": ";
+        Instant soon = now.plus(EXPIRY_WARNING);
         String expiring = ids(
                 nodes,
                 tls -> tls.certificateExpiresAt() != null
-                        && tls.certificateExpiresAt().isBefore(now.plus(EXPIRY_WARNING)));
+                        && tls.certificateExpiresAt().isBefore(soon));
         if (!expiring.isEmpty()) {
             lines.add(warning + "certificates with less than " + EXPIRY_WARNING.toDays() + " days left: " + expiring
                     + ". Renew the certificate or its CA; the node's log names the one that expires.");

@@ -135,7 +135,7 @@ class JsonOutputTest {
     @Test
     void namespaces() {
         NamespaceSummary summary = new NamespaceSummary("default", 2, 1, 0, 5, 4);
-        assertThat(NamespaceJson.of(ResponseFixtures.header(), List.of(summary)))
+        assertThat(ServiceJson.namespaces(ResponseFixtures.header(), List.of(summary)))
                 .hasToString("""
                         {"revision":9,"log_index":41,"node":"n2","namespaces":[{"namespace":"default","services":2,\
                         "impaired_services":1,"held_services":0,"total":5,"healthy":4}]}""");
@@ -166,7 +166,8 @@ class JsonOutputTest {
                                         LocalNodeProcess.State.RUNNING,
                                         new SupervisorState(2, "137", false)),
                                 ResponseFixtures.status("n1", NodeRole.LEADER, "n1", 41, "8f0c1d2e3a4b5c6d"),
-                                new DigestAtIndex(41, 9, "8f0c1d2e3a4b5c6d")),
+                                new DigestAtIndex(41, 9, "8f0c1d2e3a4b5c6d"),
+                                false),
                         new MemberStatusReport(
                                 new MemberDescriptor(
                                         "n2",
@@ -176,7 +177,8 @@ class JsonOutputTest {
                                         LocalNodeProcess.State.PAUSED,
                                         null),
                                 null,
-                                null)),
+                                null,
+                                false)),
                 DigestComparison.NOT_COMPARED);
         assertThat(NodeStatusJson.of(report)).hasToString("""
                         {"leader":"n1","members":[\

@@ -85,7 +85,7 @@ class TextOutputTest {
 
     @Test
     void namespacesInATable() {
-        assertThat(NamespaceFormatter.table(List.of(new NamespaceSummary("default", 2, 1, 0, 5, 4)))
+        assertThat(ServiceFormatter.namespaces(List.of(new NamespaceSummary("default", 2, 1, 0, 5, 4)))
                         .lines(ColorMode.PLAIN))
                 .containsExactly(
                         "NAMESPACE  SERVICES  NOT HEALTHY  HELD  HEALTHY  TOTAL",
@@ -105,7 +105,8 @@ class TextOutputTest {
         MemberStatusReport member = new MemberStatusReport(
                 new MemberDescriptor("n1", "127.0.0.1:7401", null, "127.0.0.1:7701", null, null),
                 status,
-                new DigestAtIndex(3_005, 9, "8f0c"));
+                new DigestAtIndex(3_005, 9, "8f0c"),
+                false);
         List<String> lines = ClusterStatusFormatter.table(
                         new ClusterStatusReport(List.of(member), DigestComparison.NOT_COMPARED))
                 .lines(ColorMode.PLAIN);
