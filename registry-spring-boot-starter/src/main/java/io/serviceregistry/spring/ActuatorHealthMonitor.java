@@ -55,12 +55,9 @@ final class ActuatorHealthMonitor implements DisposableBean {
             ActuatorHealth health, LocalRegistrations registrations, RegistrationProperties properties) {
         requirePositive("health-interval", properties.healthInterval());
         requirePositive("health-timeout", properties.healthTimeout());
+        BooleanSupplier needed = () -> !registrations.all().isEmpty();
         return new ActuatorHealthMonitor(
-                health,
-                () -> !registrations.all().isEmpty(),
-                registrations::setHealth,
-                properties.healthInterval(),
-                properties.healthTimeout());
+                health, needed, registrations::setHealth, properties.healthInterval(), properties.healthTimeout());
     }
 
     private static void requirePositive(String property, Duration value) {

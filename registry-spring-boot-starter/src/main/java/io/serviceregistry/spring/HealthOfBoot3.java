@@ -71,10 +71,8 @@ class HealthOfBoot3 {
                         .forEach((name, each) ->
                                 components.put(name, each.getStatus().getCode()));
             }
-            return new ActuatorHealth.Report(
-                    health.getStatus().getCode(),
-                    group.getHttpCodeStatusMapper().getStatusCode(health.getStatus()),
-                    components);
+            int httpCode = group.getHttpCodeStatusMapper().getStatusCode(health.getStatus());
+            return new ActuatorHealth.Report(health.getStatus().getCode(), httpCode, components);
         }
     }
 }

@@ -23,22 +23,13 @@ final class InstancePropertiesValidator {
         require(ttl.compareTo(MIN_TTL) >= 0 && ttl.compareTo(MAX_TTL) <= 0, "ttl", ttl, "1s to 24h");
         Integer port = instance.port();
         require(port == null || (port > 0 && port <= MAX_PORT), "port", port, "1 to " + MAX_PORT);
-        require(
-                instance.weight() > 0 && instance.weight() <= MAX_WEIGHT,
-                "weight",
-                instance.weight(),
-                "1 to " + MAX_WEIGHT);
-        require(
-                instance.zone().matches("[A-Za-z0-9._-]{0,64}"),
-                "zone",
-                instance.zone(),
-                "at most 64 letters, digits, dots, underscores and dashes");
+        int weight = instance.weight();
+        require(weight > 0 && weight <= MAX_WEIGHT, "weight", weight, "1 to " + MAX_WEIGHT);
+        boolean validZone = instance.zone().matches("[A-Za-z0-9._-]{0,64}");
+        require(validZone, "zone", instance.zone(), "at most 64 letters, digits, dots, underscores and dashes");
         String host = instance.host();
-        require(
-                host == null || isHost(LocalInstanceDescriptor.bracketed(host)),
-                "host",
-                host,
-                "a host name or an IP address, without a scheme or a port");
+        boolean validHost = host == null || isHost(LocalInstanceDescriptor.bracketed(host));
+        require(validHost, "host", host, "a host name or an IP address, without a scheme or a port");
         String scheme = instance.scheme();
         require(scheme == null || scheme.matches("[A-Za-z][A-Za-z0-9.-]*"), "scheme", scheme, "a scheme such as https");
         // Spring Boot keeps an unresolved placeholder as literal text, which would give all replicas the same instance

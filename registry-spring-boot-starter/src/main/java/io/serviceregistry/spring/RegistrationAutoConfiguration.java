@@ -49,11 +49,8 @@ class RegistrationAutoConfiguration {
             ApplicationServers servers,
             ObjectProvider<MachineAddress> machine,
             ConfigurableApplicationContext context) {
-        return new LocalInstanceDescriptor(
-                properties,
-                context.getEnvironment(),
-                servers,
-                machine.getIfAvailable(() -> MachineAddress::ofFirstInterface));
+        MachineAddress address = machine.getIfAvailable(() -> MachineAddress::ofFirstInterface);
+        return new LocalInstanceDescriptor(properties, context.getEnvironment(), servers, address);
     }
 
     @Bean
@@ -73,12 +70,9 @@ class RegistrationAutoConfiguration {
             ObjectProvider<RegistrationHooks> hooks,
             ServiceRegistryProperties properties,
             ConfigurableApplicationContext context) {
-        return new ApplicationRegistration(
-                registrations,
-                description,
-                hooks.getIfAvailable(() -> RegistrationHooks.NONE),
-                properties.registration().requiredWithin(),
-                context);
+        RegistrationHooks hooksOrNone = hooks.getIfAvailable(() -> RegistrationHooks.NONE);
+        Duration requiredWithin = properties.registration().requiredWithin();
+        return new ApplicationRegistration(registrations, description, hooksOrNone, requiredWithin, context);
     }
 
     /**

@@ -17,20 +17,10 @@ import java.util.concurrent.TimeoutException;
  * operators would not see that the instance is still working. Callers that have not seen the status change yet receive a gRPC GOAWAY, and
  * send new calls elsewhere.
  */
-final class GracefulShutdown {
+record GracefulShutdown(Server server, Registration registration, RegistryClient client) {
 
     private static final Duration DRAIN_REPORT_TIMEOUT = Duration.ofSeconds(2); // short: the registry may be down
     private static final Duration SERVER_STOP_TIMEOUT = Duration.ofSeconds(10); // a container's usual grace period
-
-    private final Server server;
-    private final Registration registration;
-    private final RegistryClient client;
-
-    GracefulShutdown(Server server, Registration registration, RegistryClient client) {
-        this.server = server;
-        this.registration = registration;
-        this.client = client;
-    }
 
     /** Runs the shutdown and returns a summary. Blocks for at most about fifteen seconds. */
     String run() {
