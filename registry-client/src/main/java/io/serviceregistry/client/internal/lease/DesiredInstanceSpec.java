@@ -3,9 +3,11 @@ package io.serviceregistry.client.internal.lease;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,16 @@ final class DesiredInstanceSpec {
     private volatile InstanceSpec desired;
     private long version;
     private @Nullable InstanceSpec acknowledged;
+
+    /** The fields sent since the last acknowledgement. An update that failed may still have been applied, so their values are unknown. */
+    private final Set<Field> sent = EnumSet.noneOf(Field.class);
+
+    private enum Field {
+        STATUS,
+        METADATA,
+        CHECKS,
+        WEIGHT
+    }
 
     private record Waiter(long version, CompletableFuture<Void> future) {}
 
@@ -52,6 +64,7 @@ final class DesiredInstanceSpec {
     /** Records that the registry has acknowledged the given spec version, and completes the futures that wait for it. */
     void acknowledged(InstanceSpec spec, long ackedVersion) {
         acknowledged = spec;
+        sent.clear();
         for (Iterator<Waiter> all = waiters.iterator(); all.hasNext(); ) {
             Waiter waiter = all.next();
             if (waiter.version <= ackedVersion) {
@@ -75,26 +88,36 @@ final class DesiredInstanceSpec {
         waiters.clear();
     }
 
-    /** Returns the update that is still to be sent, if any. It has only the changed fields, which preserves other clients' changes. */
-    Optional<InstanceUpdate> pendingUpdate(long leaseId) {
+    /**
+     * Returns the update to send next, if any. It has only the fields that were changed or sent since the last acknowledgement, which
+     * preserves other clients' changes.
+     */
+    Optional<InstanceUpdate> nextUpdate(long leaseId) {
         InstanceSpec before = acknowledged;
         InstanceSpec now = desired;
-        if (before == null || before.equals(now)) {
+        if (before == null || (before.equals(now) && sent.isEmpty())) {
             return Optional.empty();
         }
         InstanceUpdate update = InstanceUpdate.of(now.key(), leaseId);
-        if (before.status() != now.status()) {
+        if (include(Field.STATUS, before.status() != now.status())) {
             update = update.withStatus(now.status());
         }
-        if (!before.metadata().equals(now.metadata())) {
+        if (include(Field.METADATA, !before.metadata().equals(now.metadata()))) {
             update = update.withMetadata(now.metadata());
         }
-        if (!before.checks().equals(now.checks())) {
+        if (include(Field.CHECKS, !before.checks().equals(now.checks()))) {
             update = update.withChecks(now.checks());
         }
-        if (before.weight() != now.weight()) {
+        if (include(Field.WEIGHT, before.weight() != now.weight())) {
             update = update.withWeight(now.weight());
         }
         return Optional.of(update);
+    }
+
+    private boolean include(Field field, boolean changed) {
+        if (changed) {
+            sent.add(field);
+        }
+        return sent.contains(field);
     }
 }

@@ -57,7 +57,7 @@ final class InstanceUpdateSender {
         if (inFlight || leaseId == 0) {
             return;
         }
-        Optional<InstanceUpdate> pendingChanges = desired.pendingUpdate(leaseId);
+        Optional<InstanceUpdate> pendingChanges = desired.nextUpdate(leaseId);
         if (pendingChanges.isEmpty()) {
             desired.acknowledged(desired.current(), desired.version());
             return;
@@ -96,8 +96,8 @@ final class InstanceUpdateSender {
         } else if (error instanceof LeaseUnknownException || error instanceof InstanceNotFoundException) {
             onLeaseLost.run();
         } else if (error instanceof InvalidFieldException) {
-            inFlight = false;
             desired.revert(error);
+            scheduleRetry(); // restores the acknowledged values, in case an earlier update was applied
         } else {
             scheduleRetry();
         }

@@ -374,6 +374,49 @@ class AutoRenewedRegistrationTest {
         }
 
         @Test
+        void undoesAnUpdateThatMayHaveBeenApplied() {
+            AutoRenewedRegistration registration = start();
+            scheduler.advance(Duration.ofSeconds(1));
+            registry.onUpdate(request -> lost);
+            registration.change(
+                    now -> now.withStatus(ReportedStatus.DRAINING).withWeight(7).withMetadata("k", "v"));
+            scheduler.advance(Duration.ofSeconds(1));
+            CompletableFuture<Void> undone = registration.change(now -> spec);
+            scheduler.advance(Duration.ofSeconds(10));
+            assertThat(undone).isNotDone();
+
+            registry.onUpdate(request -> io.serviceregistry.proto.v1.UpdateResponse.getDefaultInstance());
+            scheduler.advance(Duration.ofSeconds(6));
+
+            assertThat(undone).isCompleted();
+            assertThat(registry.sent(UpdateRequest.class)).last().satisfies(update -> {
+                assertThat(update.getStatus()).isEqualTo(io.serviceregistry.proto.v1.ReportedStatus.REPORTED_STATUS_UP);
+                assertThat(update.getWeight()).isEqualTo(100);
+                assertThat(update.hasMetadata()).isTrue();
+                assertThat(update.hasChecks()).isFalse();
+            });
+        }
+
+        @Test
+        void revertingARejectedChangeUndoesAnUpdateThatMayHaveBeenApplied() {
+            AutoRenewedRegistration registration = start();
+            scheduler.advance(Duration.ofSeconds(1));
+            registry.onUpdate(request -> switch (request.getWeight()) {
+                case 7 -> lost;
+                case 100 -> io.serviceregistry.proto.v1.UpdateResponse.getDefaultInstance();
+                default -> TestResponses.notApplied(Status.Code.INVALID_ARGUMENT, "INVALID_FIELD");
+            });
+            registration.change(now -> now.withWeight(7));
+            scheduler.advance(Duration.ofSeconds(1));
+            registration.change(now -> now.withWeight(2_000_000));
+            scheduler.advance(Duration.ofMinutes(1));
+
+            assertThat(registry.sent(UpdateRequest.class))
+                    .extracting(UpdateRequest::getWeight)
+                    .endsWith(7, 2_000_000, 100);
+        }
+
+        @Test
         void anUpdateThatFindsTheLeaseGoneRegistersAgain() {
             AutoRenewedRegistration registration = start();
             scheduler.advance(Duration.ofSeconds(1));
