@@ -122,6 +122,8 @@ final class ClusterJoiner {
     void close() throws InterruptedException {
         if (peerServer != null) {
             peerServer.close(CLOSE_TIMEOUT);
+            ListenerSettings.all(config, tls, PortQuotas.of(config, clock))
+                    .forEach(listener -> listener.awaitFree(CLOSE_TIMEOUT));
         }
     }
 

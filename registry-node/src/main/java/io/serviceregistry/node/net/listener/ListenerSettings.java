@@ -13,9 +13,11 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The settings of one listening port: its bind address, TLS, connection quota and trusted proxies.
@@ -24,6 +26,9 @@ import java.util.Optional;
  */
 public record ListenerSettings(
         String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota, TrustedProxies proxies) {
+
+    private static final Duration FREE_POLL = Duration.ofMillis(5);
+
     /** Creates a listener that trusts no proxy. */
     public ListenerSettings(String key, InetSocketAddress address, NodeTls tls, ConnectionQuota quota) {
         this(key, address, tls, quota, TrustedProxies.NONE);
@@ -124,6 +129,23 @@ public record ListenerSettings(
                 probe.bind(address);
             }
         });
+    }
+
+    /**
+     * Waits until a server that was just closed has released the address. gRPC reports termination earlier, because Java closes a channel
+     * only at the next select of its selector. Returns after the timeout or any other error, which {@link #listen} then reports.
+     */
+    public void awaitFree(Duration timeout) {
+        for (long polls = timeout.dividedBy(FREE_POLL); polls > 0; polls--) {
+            try {
+                requireFree();
+                return;
+            } catch (PortInUseException e) {
+                LockSupport.parkNanos(FREE_POLL.toNanos());
+            } catch (IOException e) {
+                return;
+            }
+        }
     }
 
     private static boolean isInUse(Throwable failure) {
