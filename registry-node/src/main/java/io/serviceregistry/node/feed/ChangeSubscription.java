@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The bounded queue between a {@link ChangeFeed} and one subscriber. Thread-safe, never blocks or throws. */
+/** The bounded queue between a {@link ChangeFeed} and one subscriber. Thread-safe, never blocks, and throws only a subscriber's {@link Error}. */
 public final class ChangeSubscription {
 
     private static final Logger LOG = LoggerFactory.getLogger(ChangeSubscription.class);
@@ -125,18 +125,21 @@ public final class ChangeSubscription {
                     subscriber.onChanges(changes, view);
                 }
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             logFailure(e);
             if (!reset) {
                 reset(); // a failed reset is not repeated until the next change, so that it cannot spin
             }
+            if (e instanceof Error fatal) {
+                throw fatal; // stops the node, unless the executor is a scheduler, which discards it
+            }
         } finally {
             unschedule();
+            schedule();
         }
-        schedule();
     }
 
-    private void logFailure(RuntimeException failure) {
+    private void logFailure(Throwable failure) {
         LOG.error(
                 "{} failed to process catalog changes, and will be rebuilt from the current state",
                 subscriber.getClass().getSimpleName(),

@@ -91,7 +91,7 @@ public abstract class DerivedCatalogIndex<T> implements ChangeSubscriber {
         T built;
         try {
             built = build(view);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             replace(null, Long.MAX_VALUE).forEach(reader -> reader.completeExceptionally(e));
             onUpdate();
             throw e;

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -74,6 +75,29 @@ class ChangeFeedTest {
         register("a/4");
 
         assertThat(recorder.events).containsExactly("[1] at 1", "reset at 1", "reset at 2", "reset at 3", "[4] at 4");
+    }
+
+    @Test
+    void anErrorReachesTheExecutorAndTheSubscriberIsStillReset() {
+        feed.subscribe(
+                new ChangeSubscriber() {
+                    @Override
+                    public void onChanges(List<ChangeSet> changes, CatalogView view) {
+                        throw new StackOverflowError();
+                    }
+
+                    @Override
+                    public void onReset(CatalogView view) {
+                        recorder.onReset(view);
+                    }
+                },
+                tasks::add);
+        register("a/1");
+
+        assertThatThrownBy(this::runTasks).isInstanceOf(StackOverflowError.class);
+        runTasks();
+
+        assertThat(recorder.events).containsExactly("reset at 1");
     }
 
     @Test

@@ -38,7 +38,7 @@ public final class BridgeStepLogger {
                 logIfChanged(LOG::warn, name, "skipped " + skipped.size() + " entries, such as " + skipped.get(0));
             }
             return true;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) { // the scheduler would silently cancel all later rounds
             logIfChanged(LOG::warn, name, "failed and will be retried: " + ApiErrors.cause(e));
             return false;
         }
