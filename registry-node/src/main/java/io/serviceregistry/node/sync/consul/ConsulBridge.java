@@ -1,9 +1,11 @@
 package io.serviceregistry.node.sync.consul;
 
+import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
@@ -14,7 +16,10 @@ import io.serviceregistry.node.sync.bridge.BridgeStepLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +43,9 @@ public final class ConsulBridge {
     private List<String> syncedIndexes = List.of();
     private long syncedRevision;
 
+    /** The instances that this node has seen while the cluster {@linkplain #isRefilling is refilling}, and otherwise null. */
+    private @Nullable Set<ConsulExporter.Location> seen;
+
     public ConsulBridge(ServerUrl url, ConsulCatalogCache catalogs, BridgeRegistryAccess registry) {
         this.agent = new ConsulAgentClient(ExternalHttpClient.forConsul(url));
         this.catalogs = catalogs;
@@ -56,7 +64,8 @@ public final class ConsulBridge {
     }
 
     private List<String> sync() throws IOException {
-        long revision = localCatalog().changeRevisions().anyInstance();
+        ConsulCatalog before = localCatalog();
+        long revision = before.changeRevisions().anyInstance();
         // These indexes advance with any service or check, and the responses are small.
         List<String> indexes = List.of(
                 agent.get("catalog/services").index(),
@@ -70,11 +79,23 @@ public final class ConsulBridge {
         problems.clear();
         problems.addAll(remote.unreadable);
         problems.addAll(imports.reconcile(new ConsulImporter(remote, localCatalog(), registry, problems::add)));
-        problems.addAll(exports.reconcile(new ConsulExporter(localCatalog(), remote, registry.clusterId())));
+        seen = isRefilling(before.view()) ? Objects.requireNonNullElseGet(seen, HashSet::new) : null;
+        problems.addAll(exports.reconcile(new ConsulExporter(localCatalog(), remote, registry.clusterId(), seen)));
         lastRead = remote;
         syncedIndexes = indexes;
         syncedRevision = revision;
         return problems;
+    }
+
+    /**
+     * Returns true if the cluster is new. It may have replaced one that lost its data, whose instances have yet to register again. The
+     * bootstrap id is the wall time of the bootstrap in microseconds.
+     */
+    private boolean isRefilling(CatalogView view) {
+        long ageMillis = registry.clock().wallMillis() - view.bootstrapId() / 1_000;
+        return view.bootstrapId() == 0
+                ? StateVersion.of(view).revision() == 0
+                : Math.abs(ageMillis) < Reconciler.REFILL_TIMEOUT.toMillis();
     }
 
     private ConsulCatalog localCatalog() {

@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the registry's instances into a real Consul. They are placed on external nodes that are marked with the cluster id, because a
@@ -39,12 +41,21 @@ final class ConsulExporter implements Reconciler.Adapter<ConsulExporter.Location
     private final String clusterId;
     private final SyncInventory<Location, ConsulInstance> source;
 
-    ConsulExporter(ConsulCatalog local, RemoteConsulCatalog remote, String clusterId) {
+    /**
+     * @param seen if not null, only the copies at these locations may be removed. The locations of the current instances are added to it
+     */
+    ConsulExporter(ConsulCatalog local, RemoteConsulCatalog remote, String clusterId, @Nullable Set<Location> seen) {
         this.local = local;
         this.remote = remote;
         this.clusterId = clusterId;
         this.source = SyncInventory.of(
-                local.all().filter(ConsulExporter::isExportable), this::location, ConsulExporter::isCopy, null);
+                local.all().filter(ConsulExporter::isExportable),
+                this::location,
+                ConsulExporter::isCopy,
+                seen == null ? null : at -> !seen.contains(at));
+        if (seen != null) {
+            seen.addAll(source.originals().keySet());
+        }
     }
 
     @Override
@@ -82,8 +93,10 @@ final class ConsulExporter implements Reconciler.Adapter<ConsulExporter.Location
 
     @Override
     public void remove(Map<Location, String> copies, BiConsumer<Location, String> rejected) throws IOException {
-        Set<String> used =
-                source.originals().keySet().stream().map(Location::node).collect(Collectors.toSet());
+        Set<String> used = Stream.concat(source.originals().keySet().stream(), remote.copies.keySet().stream())
+                .filter(at -> !copies.containsKey(at))
+                .map(Location::node)
+                .collect(Collectors.toSet());
         for (Location at : copies.keySet()) {
             // Without a ServiceID, Consul removes the whole node, which is right for its last copy.
             ObjectNode body = ConsulJsonBuilder.object().put("Node", at.node());

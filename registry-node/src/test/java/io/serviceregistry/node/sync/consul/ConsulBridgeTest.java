@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.serviceregistry.node.config.value.ServerUrl;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.ConsulApiFixture;
@@ -127,6 +128,27 @@ class ConsulBridgeTest {
     }
 
     @Test
+    void keepsTheCopiesOfAnEarlierClusterWhileTheRegistryRefills() throws Exception {
+        try (ConsulApiFixture emptied = new ConsulApiFixture()) {
+            emptied.node.clock.advance(Duration.ofHours(2)); // the clock starts at a negative time
+            ConsulBridge successor = newBridge(emptied);
+            successor.runRound(); // before the cluster has its bootstrap id
+            emptied.node.applyAsOperator(new FoundCluster(emptied.node.clock.wallMillis() * 1_000));
+            emptied.register("'Name':'web','ID':'brief','Port':3");
+            successor.runRound();
+            assertThat(consul.entries).containsKey("registry-local-127.0.0.1/brief");
+
+            emptied.put("agent/service/deregister/brief");
+            successor.runRound();
+            assertThat(consul.entries).containsOnlyKeys("host/old", "registry-local-127.0.0.1/new");
+
+            emptied.node.clock.advance(Reconciler.REFILL_TIMEOUT);
+            successor.runRound();
+            assertThat(consul.entries).containsOnlyKeys("host/old");
+        }
+    }
+
+    @Test
     void aPartialReadOfAnEmptiedConsulDoesNotEndTheRefillTimeout() {
         consul.entries.clear();
         consul.nodes.clear();
@@ -184,8 +206,15 @@ class ConsulBridgeTest {
     }
 
     private ConsulBridge newBridge() {
+        return newBridge(registry);
+    }
+
+    private ConsulBridge newBridge(ConsulApiFixture of) {
         String url = "http://127.0.0.1:" + consul.server.getAddress().getPort();
-        return new ConsulBridge(ServerUrl.parse("url", url), registry.api.catalogs(), local);
+        return new ConsulBridge(
+                ServerUrl.parse("url", url),
+                of.api.catalogs(),
+                new BridgeRegistryAccess("local", of.node.useCases, () -> 1, of.node.clock));
     }
 
     /** A fake Consul on a loopback socket whose only service with instances is {@code web}. */
