@@ -36,6 +36,8 @@ final class BackupStream {
     private final Duration readTimeout;
     private @Nullable ResponseHeader header;
 
+    private boolean woken; // guarded by this
+
     private BackupStream(ServerCallStreamObserver<BackupResponse> caller, Duration readTimeout) {
         this.caller = caller;
         this.readTimeout = readTimeout;
@@ -54,6 +56,7 @@ final class BackupStream {
     }
 
     private synchronized void wake() {
+        woken = true;
         notifyAll();
     }
 
@@ -89,13 +92,14 @@ final class BackupStream {
                         "the backup was cancelled: the client read nothing for " + readTimeout.toSeconds() + " s");
             }
             long step = Math.min(left, 1_000);
+            woken = false;
             try {
                 wait(step);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new NotServingException(NotServingException.Reason.STOPPING, "the node is stopping");
             }
-            left -= step; // an early wakeup shortens the timeout, but usually means that the call is ready
+            left -= woken ? 0 : step; // gRPC may deliver a notification late, when the call is no longer ready
         }
     }
 

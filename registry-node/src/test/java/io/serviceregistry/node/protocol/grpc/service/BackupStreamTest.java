@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
 import io.serviceregistry.node.codec.file.BackupMetadata;
@@ -48,6 +49,24 @@ class BackupStreamTest {
         });
         reader.start();
         stream.write(view(), ORIGIN, ResponseHeader.getDefaultInstance());
+        assertThat(caller.completed).isTrue();
+    }
+
+    @Test
+    void lateReadyNotificationsDoNotShortenTheTimeout() throws InterruptedException {
+        caller.ready = false;
+        BackupStream stream = BackupStream.create(caller, Duration.ofSeconds(20));
+        Thread writer = new Thread(() -> stream.write(view(), ORIGIN, ResponseHeader.getDefaultInstance()));
+        writer.start();
+
+        for (int i = 0; i < 30; i++) {
+            await().pollInterval(Duration.ofMillis(2)).until(() -> writer.getState() == Thread.State.TIMED_WAITING);
+            caller.onReady.run();
+        }
+        caller.ready = true;
+        caller.onReady.run();
+        writer.join();
+
         assertThat(caller.completed).isTrue();
     }
 
