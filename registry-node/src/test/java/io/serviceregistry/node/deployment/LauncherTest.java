@@ -28,7 +28,7 @@ class LauncherTest {
         cat >jdk/bin/java <<'JAVA'
         #!/bin/sh
         case $* in
-          *Rehearsal) echo run >>"$HOME/rehearsals"; [ ! -e "$HOME/broken" ] && echo classes >classes ;;
+          *CdsTrainingRun) echo run >>"$HOME/rehearsals"; [ ! -e "$HOME/broken" ] && echo classes >classes ;;
           *) echo "$*" ;;
         esac
         JAVA
