@@ -260,6 +260,8 @@ consul:
   bridge: ""
   # The datacenter name in responses and in DNS names.
   datacenter: dc1
+  # The Consul version that the API reports. Clients enable features based on it: Nomad needs 1.8.0.
+  version: 1.8.0
 
 # DNS over UDP and TCP, in plaintext regardless of tls.mode. DNS callers are anonymous. Do not expose the port to the
 # internet: responses are larger than queries, which allows amplification attacks. A node that binds 0.0.0.0 sends UDP

@@ -26,11 +26,26 @@ class ConsulClusterTest {
             assertThat(sendOk(http, "GET n1 /v1/status")).contains("n1");
             assertThat(http.status("GET", "n3", "/v1/status/leader", "")).isEqualTo(404);
 
+            verifyAgentFailure(http);
+
             List<String> ofRest = nodes.routes("n3");
             assertThat(nodes.routes("n1").stream().filter(route -> route.endsWith("/*") && !ofRest.contains(route)))
                     .contains("/v1/agent/*", "/v1/status/leader/*")
                     .allSatisfy(root -> assertThat(ofRest).noneMatch(route -> isAtOrBelow(route, root)));
         }
+    }
+
+    /** Verifies that a service without checks follows its agent's heartbeats, as seen by the node that has no Consul API. */
+    private static void verifyAgentFailure(ClusterHttpClient http) {
+        String instances = "GET n3 /v1/namespaces/default/services/db/instances?filter=all";
+        sendOk(http, "PUT n1 /_node/h1/v1/agent/heartbeat {\"TTL\":\"1s\"}");
+        sendOk(http, "PUT n2 /_node/h1/v1/agent/service/register {\"Name\":\"db\"}");
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(
+                        () -> assertThat(sendOk(http, instances)).contains("EFFECTIVE_STATUS_DOWN", "serfHealth"));
+
+        sendOk(http, "PUT n2 /_node/h1/v1/agent/heartbeat {\"TTL\":\"1h\"}");
+        assertThat(sendOk(http, instances)).contains("EFFECTIVE_STATUS_UP");
     }
 
     private static boolean isAtOrBelow(String route, String root) {

@@ -10,6 +10,7 @@ import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.auth.AuthServices;
+import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -117,8 +118,10 @@ public final class AdmissionControl {
             anonymousCalls.increment();
         }
         // Unauthenticated callers are limited by address, so they cannot exhaust the limit of a name that they claim.
-        boolean authenticated =
-                !ticket.identity().isAnonymous() && ticket.findPermissions(view).isPresent();
+        // So are the node's own writes, which it may make on behalf of many clients.
+        boolean authenticated = !ticket.identity().isAnonymous()
+                && !caller.credentials().equals(RequestCredentials.INTERNAL)
+                && ticket.findPermissions(view).isPresent();
         auth.rateLimiter()
                 .acquire(action.rateLimit(), authenticated ? ticket.identity().toString() : caller.address());
         if (action != ApiRequestKind.RENEW

@@ -39,7 +39,7 @@ public final class InstanceValidator {
     static final int MAX_METADATA_BYTES = 8_192;
     static final int MAX_TAGS = 64;
     static final int MAX_TAG_BYTES = 128;
-    static final int MAX_CHECKS = 16;
+    public static final int MAX_CHECKS = 16;
     static final int MAX_OUTPUT_BYTES = 1_024;
     static final String DEFAULT_NAMESPACE = "default";
 

@@ -107,6 +107,7 @@ public final class ConfigKeys {
         keys.put("consul.namespace", "default");
         keys.put(ConsulConfig.BRIDGE, "");
         keys.put(ConsulConfig.DATACENTER, "dc1");
+        keys.put(ConsulConfig.VERSION, ConsulConfig.DEFAULT_VERSION);
         keys.put("dns.enabled", "false");
         keys.put("dns.port", "8600");
         keys.put("dns.namespace", "default");

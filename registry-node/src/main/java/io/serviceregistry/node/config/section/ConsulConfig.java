@@ -10,14 +10,22 @@ import java.util.Optional;
  *
  * @param bridge the Consul agent with which the catalog is synchronized
  * @param datacenter the datacenter name, in lower case; also used as a label in DNS names
+ * @param version the Consul version that the API reports; clients enable features based on it
  */
-public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge, String datacenter) {
+public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge, String datacenter, String version) {
     public static final String BRIDGE = "consul.bridge";
     public static final String DATACENTER = "consul.datacenter";
+    public static final String VERSION = "consul.version";
+
+    /** The oldest version on which Nomad places jobs that have Consul services. */
+    public static final String DEFAULT_VERSION = "1.8.0";
 
     public ConsulConfig {
         if (!datacenter.matches(DnsConfig.LABEL)) {
             throw new ConfigException(DATACENTER, datacenter, "1 to 63 of a-z 0-9 _ -");
+        }
+        if (!version.matches("[0-9]{1,4}(\\.[0-9]{1,4}){2}")) {
+            throw new ConfigException(VERSION, version, "three numbers, such as " + DEFAULT_VERSION);
         }
     }
 
@@ -25,6 +33,7 @@ public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge,
         return new ConsulConfig(
                 CompatApiConfig.read("consul", values),
                 Optional.of(values.text(BRIDGE)).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),
-                values.text(DATACENTER).toLowerCase(Locale.ROOT));
+                values.text(DATACENTER).toLowerCase(Locale.ROOT),
+                values.text(VERSION));
     }
 }

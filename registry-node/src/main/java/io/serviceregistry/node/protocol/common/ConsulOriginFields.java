@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.common.ServiceKey;
 import java.util.Optional;
 
 /**
@@ -21,7 +22,26 @@ public record ConsulOriginFields(String nodeAddress, boolean guest, int passing,
     /** The origin protocol of instances that were registered through the Consul API. */
     public static final String PROTOCOL = "consul";
 
+    /** The service whose instances store Consul nodes. It is in the {@linkplain #nodeNamespace node namespace}. */
+    public static final String NODE_SERVICE = "_nodes";
+
+    /** The name of the service that represents Consul's own servers, which are the members of this cluster. */
+    public static final String SERVER_SERVICE = "consul";
+
     private static final JsonMapper JSON = new JsonMapper();
+
+    /** Returns the namespace that stores the Consul nodes of a namespace. The name is a storage format. */
+    public static String nodeNamespace(String namespace) {
+        return "_consul." + namespace;
+    }
+
+    /** Returns true if the instance stores a Consul node of the given namespace. */
+    public static boolean isNodeRecord(InstanceSpec spec, String namespace) {
+        ServiceKey service = spec.key().service();
+        return service.service().equals(NODE_SERVICE)
+                && service.namespace().equals(nodeNamespace(namespace))
+                && spec.origin().protocol().equals(PROTOCOL);
+    }
 
     /** Returns the Consul fields of an instance, or empty if it was registered through another protocol. */
     public static Optional<ConsulOriginFields> of(InstanceSpec spec) {

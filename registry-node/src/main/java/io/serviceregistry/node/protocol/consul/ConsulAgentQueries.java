@@ -1,5 +1,7 @@
 package io.serviceregistry.node.protocol.consul;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
@@ -7,17 +9,21 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.common.Fingerprint;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
+import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
-import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -26,7 +32,12 @@ import java.util.stream.Stream;
  * Serves the {@code /v1/agent} reads of the services and checks on the caller's Consul node. The reads are linearizable, because clients
  * use them to verify a registration that they have just made.
  */
-record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses, ConsulJsonBuilder jsonBuilder) {
+record ConsulAgentQueries(
+        ConsulCatalogCache catalogs,
+        ConsulResponses responses,
+        ConsulJsonBuilder jsonBuilder,
+        BlockingQueryWaiters waiters,
+        DeferredCheckOutputs outputs) {
     CompletableFuture<HttpResponse> services(ConsulRequest call) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
         return respondByField(
@@ -39,25 +50,74 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
 
     CompletableFuture<HttpResponse> checks(ConsulRequest call) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS);
-        return respondByField(
-                call,
-                "CheckID",
-                authorized -> ConsulJsonBuilder.checks(servicesOfNode(call, authorized))
-                        .filter(filter));
+        return respondByField(call, "CheckID", authorized -> {
+            Stream<ConsulInstance> node = authorized.visibleToAgent(
+                    authorized.catalog().findStoredNode(call.node().name()).map(StoredConsulNode::listing).stream());
+            return Stream.concat(servicesOfNode(call, authorized), node)
+                    .flatMap(this::localChecks)
+                    .filter(filter);
+        });
     }
 
+    /** Serves {@code agent/service}. If the request has a {@code hash}, first waits until the definition has another one. */
     CompletableFuture<HttpResponse> service(ConsulRequest call) {
-        if (!call.parameter("hash").isEmpty()) {
-            throw ConsulApiException.invalid(
-                    "Blocking queries with ?hash are not supported by this registry: use /v1/health/service with ?index");
+        if (call.parameter("hash").isEmpty()) {
+            return definition(call);
         }
+        CompletableFuture<Void> timer = new CompletableFuture<>();
+        CompletableFuture<Void> timeout =
+                call.awaitWithTimeout(ConsulBlockingQueries.waitMillis(call.parameter("wait")), timer);
+        AtomicReference<CompletableFuture<Void>> waiting = new AtomicReference<>(timer);
+        var unused = timeout.whenComplete(
+                (done, failure) -> Objects.requireNonNull(waiting.get()).complete(null));
+        return awaitOtherHash(call, timeout, waiting)
+                .whenComplete((done, failure) -> timer.complete(null))
+                .thenCompose(done -> definition(call));
+    }
+
+    private CompletableFuture<Void> awaitOtherHash(
+            ConsulRequest call, CompletableFuture<Void> timeout, AtomicReference<CompletableFuture<Void>> waiting) {
+        BlockingQueryTopic topic =
+                new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.node().name());
+        return read(call).thenCompose(authorized -> {
+            if (!contentHash(authorized, requireService(call, authorized)).equals(call.parameter("hash"))) {
+                return completedFuture(null);
+            }
+            CompletableFuture<Void> changed = waiters.add(
+                    call.caller().address(), topic, topic.index(authorized.catalog()), catalogs::findCurrent);
+            waiting.set(changed);
+            if (timeout.isDone()) {
+                changed.complete(null);
+            }
+            return changed.thenComposeAsync(
+                    woken -> timeout.isDone() ? timeout : awaitOtherHash(call, timeout, waiting),
+                    call.context().eventLoop());
+        });
+    }
+
+    private CompletableFuture<HttpResponse> definition(ConsulRequest call) {
         return respond(call, authorized -> {
-            ObjectNode service = jsonBuilder.service(authorized.catalog(), requireService(call, authorized));
+            ConsulInstance listing = requireService(call, authorized);
+            String hash = contentHash(authorized, listing);
+            call.context().setAdditionalResponseHeader("X-Consul-ContentHash", hash);
             return ConsulResponses.json(
                     call,
                     HttpStatus.OK,
-                    service.put("ContentHash", service.path("ModifyIndex").asText()));
+                    jsonBuilder.service(authorized.catalog(), listing).put("ContentHash", hash));
         });
+    }
+
+    private static String contentHash(AuthorizedConsulCatalog authorized, ConsulInstance listing) {
+        return Long.toHexString(new Fingerprint(0)
+                .add(ConsulJsonBuilder.definition(authorized.catalog(), listing).toString())
+                .value());
+    }
+
+    /** Returns the checks that a Consul agent has. {@code serfHealth} is not one of them, because the servers maintain it. */
+    private Stream<ObjectNode> localChecks(ConsulInstance listing) {
+        return listing.checks().stream()
+                .filter(check -> !check.ofNode() || !check.label().id().equals(StoredConsulNode.SERF_HEALTH))
+                .map(check -> ConsulJsonBuilder.check(listing, check).put("Output", outputs.latest(listing, check)));
     }
 
     CompletableFuture<HttpResponse> healthById(ConsulRequest call) {
@@ -94,7 +154,7 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
 
     private CompletableFuture<HttpResponse> respond(
             ConsulRequest call, Function<AuthorizedConsulCatalog, HttpResponse> responder) {
-        return catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, RequiredPermission.ANY_GRANT)
+        return read(call)
                 .thenCompose(authorized -> responses.single(
                         call,
                         new BlockingQueryTopic(
@@ -104,11 +164,15 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
                         () -> responder.apply(authorized)));
     }
 
+    private CompletableFuture<AuthorizedConsulCatalog> read(ConsulRequest call) {
+        return catalogs.read(call.caller(), ReadConsistencyParameters.LINEARIZABLE, RequiredPermission.ANY_GRANT);
+    }
+
     private ObjectNode health(AuthorizedConsulCatalog authorized, ConsulInstance listing) {
-        return jsonBuilder
-                .health(authorized.catalog(), listing)
-                .put("AggregatedStatus", aggregate(List.of(listing)))
-                .without("Node");
+        ObjectNode json = ConsulJsonBuilder.object().put("AggregatedStatus", aggregate(List.of(listing)));
+        json.set("Service", jsonBuilder.service(authorized.catalog(), listing));
+        localChecks(listing).forEach(json.putArray("Checks")::add);
+        return json;
     }
 
     private static HttpResponse healthResponse(ConsulRequest call, List<ConsulInstance> listings, Object json) {
@@ -140,13 +204,13 @@ record ConsulAgentQueries(ConsulCatalogCache catalogs, ConsulResponses responses
     private static Stream<ConsulInstance> servicesOfNode(ConsulRequest call, AuthorizedConsulCatalog authorized) {
         return authorized
                 .visibleToAgent(authorized.catalog().ofNode(call.node().name()))
-                .sorted(ConsulNodeOwnership.BY_TRUST);
+                .sorted(ConsulInstance.BY_TRUST);
     }
 
     private static ConsulInstance requireService(ConsulRequest call, AuthorizedConsulCatalog authorized) {
         return authorized
                 .visibleToAgent(authorized.catalog().withId(call.node().name(), call.name()))
-                .max(ConsulNodeOwnership.BY_TRUST)
+                .max(ConsulInstance.BY_TRUST)
                 .orElseThrow(() -> ConsulApiException.unknown("service", call.name()));
     }
 }

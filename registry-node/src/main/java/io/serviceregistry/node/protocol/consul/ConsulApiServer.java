@@ -11,7 +11,7 @@ import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogUpdater;
-import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeSynchronizer;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.time.Clock;
@@ -60,6 +60,8 @@ public final class ConsulApiServer implements ProtocolServer {
     private final ScheduledExecutorService index;
     private final ConsulCatalogCache catalogs;
     private final BlockingQueryWaiters waiters;
+    private final ConsulNodeSynchronizer synchronizer;
+    private final DeferredCheckOutputs outputs = new DeferredCheckOutputs();
     private final ConsulRoutes routes;
 
     /** Creates the server without starting it. */
@@ -70,6 +72,8 @@ public final class ConsulApiServer implements ProtocolServer {
         this.catalogs = new ConsulCatalogCache(
                 node.operations().discovery().catalog(), config.protocol().namespace(), index);
         this.waiters = new BlockingQueryWaiters(maxWaiting);
+        this.synchronizer =
+                new ConsulNodeSynchronizer(catalogs, node.operations().registrations(), node.consensus(), node.clock());
         // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
         // of their paths.
         this.routes =
@@ -83,8 +87,14 @@ public final class ConsulApiServer implements ProtocolServer {
 
     @Override
     public void start() {
-        TtlCheckTimers timers = new TtlCheckTimers(node.operations().registrations(), node.consensus(), node.clock());
-        ConsulCatalogUpdater updater = new ConsulCatalogUpdater(catalogs, waiters, timers, index, node.clock());
+        ConsulCatalogUpdater updater = new ConsulCatalogUpdater(
+                catalogs,
+                waiters,
+                synchronizer,
+                node.operations().registrations(),
+                node.consensus(),
+                index,
+                node.clock());
         catalogs.start(updater::onChange);
     }
 
@@ -104,11 +114,13 @@ public final class ConsulApiServer implements ProtocolServer {
     private Stream<ConsulOperation> writes() {
         ConsulWriteRetrier retrier = new ConsulWriteRetrier(catalogs, node.clock());
         RegistrationOperations registrations = node.operations().registrations();
+        ConsulNodeHandler nodes = new ConsulNodeHandler(retrier, registrations, synchronizer);
         ConsulRegistrationHandler services = new ConsulRegistrationHandler(
-                retrier, registrations, config, new RateLimitedLog(LOG::warn, node.clock()));
-        ConsulHeartbeatHandler heartbeats = new ConsulHeartbeatHandler(retrier, registrations);
+                retrier, registrations, nodes, config, new RateLimitedLog(LOG::warn, node.clock()));
+        ConsulCatalogHandler catalog = new ConsulCatalogHandler(retrier, services, nodes, config.datacenter());
+        ConsulHeartbeatHandler heartbeats = new ConsulHeartbeatHandler(retrier, registrations, nodes, outputs);
         ConsulMaintenanceHandler maintenance = new ConsulMaintenanceHandler(
-                retrier, registrations, node.operations().administration());
+                retrier, registrations, node.operations().administration(), nodes);
         ConsulOperation.Methods put = ConsulOperation.Methods.PUT;
         ConsulOperation.Methods putOrGet = ConsulOperation.Methods.PUT_OR_PYTHONS_GET;
         return Stream.of(
@@ -125,8 +137,10 @@ public final class ConsulApiServer implements ProtocolServer {
                 ConsulOperation.write(put, "agent/check/update/", heartbeats::update),
                 ConsulOperation.write(put, "agent/service/maintenance/", maintenance::setForService),
                 ConsulOperation.write(put, "agent/maintenance", maintenance::setForNode),
-                ConsulOperation.write(put, "catalog/register", services::registerInCatalog),
-                ConsulOperation.write(put, "catalog/deregister", services::deregisterInCatalog));
+                ConsulOperation.write(put, "agent/heartbeat", nodes::heartbeat),
+                ConsulOperation.write(put, "agent/leave", nodes::leave),
+                ConsulOperation.write(put, "catalog/register", catalog::register),
+                ConsulOperation.write(put, "catalog/deregister", catalog::deregister));
     }
 
     private Stream<ConsulOperation> reads(int maxWaiting) {
@@ -143,12 +157,13 @@ public final class ConsulApiServer implements ProtocolServer {
                 waiters,
                 topic -> dedicated.getOrDefault(topic, lookups),
                 () -> node.consensus().leaderId().isPresent(),
+                new ConsulServers(node.cluster()),
                 node.random());
         ConsulCatalogQueries catalog = new ConsulCatalogQueries(
                 queries, jsonBuilder, new ConsulJsonRowCache(jsonBuilder), catalogs.namespace());
-        ConsulAgentQueries agent = new ConsulAgentQueries(catalogs, lookups, jsonBuilder);
+        ConsulAgentQueries agent = new ConsulAgentQueries(catalogs, lookups, jsonBuilder, waiters, outputs);
         ConsulClusterQueries cluster =
-                new ConsulClusterQueries(node.operations().administration(), node.cluster(), config.datacenter());
+                new ConsulClusterQueries(node.operations().administration(), node.cluster(), catalogs, lookups, config);
         Stream<ConsulOperation> ofServices = Stream.of(
                 ConsulOperation.read("agent/services", agent::services),
                 ConsulOperation.read("agent/checks", agent::checks),
@@ -164,6 +179,9 @@ public final class ConsulApiServer implements ProtocolServer {
                 ConsulOperation.read("catalog/service/", catalog::service),
                 ConsulOperation.read("catalog/nodes", catalog::nodes),
                 ConsulOperation.read("catalog/node/", catalog::node),
+                ConsulOperation.read("catalog/node-services/", catalog::nodeServices),
+                ConsulOperation.read("catalog/connect/", catalog::connect),
+                ConsulOperation.read("health/connect/", catalog::connect),
                 ConsulOperation.read("health/service/", catalog::health),
                 ConsulOperation.read("health/checks/", catalog::checks),
                 ConsulOperation.read("health/node/", catalog::checksOfNode),

@@ -47,6 +47,7 @@ record ConsulBlockingQueries(
         BlockingQueryWaiters waiters,
         Function<BlockingQueryTopic, ConsulResponses> responses,
         BooleanSupplier hasLeader,
+        ConsulServers servers,
         RandomGenerator random) {
     private static final long DEFAULT_WAIT_MILLIS = 300_000;
     private static final long MAX_WAIT_MILLIS = 600_000;
@@ -229,6 +230,7 @@ record ConsulBlockingQueries(
         return new String(
                 ConsulResponses.bytes(List.of(
                         catalogs.generation(),
+                        servers.version(),
                         call.route(),
                         call.name(),
                         FILTER_PARAMETERS.stream().map(call.query()::getAll).toList(),

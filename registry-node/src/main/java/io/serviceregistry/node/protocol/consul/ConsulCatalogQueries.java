@@ -13,17 +13,18 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.Row;
 import io.serviceregistry.node.protocol.consul.ConsulJsonRowCache.RowType;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
-import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
-import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -41,7 +42,7 @@ import java.util.stream.Stream;
 public record ConsulCatalogQueries(
         ConsulBlockingQueries queries, ConsulJsonBuilder jsonBuilder, ConsulJsonRowCache rowCache, String namespace) {
     /** The name of the service that represents Consul's own servers. Every unfiltered list of services includes it. */
-    public static final String CONSUL_SERVICE = "consul";
+    public static final String CONSUL_SERVICE = ConsulOriginFields.SERVER_SERVICE;
 
     /**
      * Lists the services that the caller may discover. The unfiltered, non-blocking form requires no permission, because Spring's health
@@ -58,7 +59,11 @@ public record ConsulCatalogQueries(
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.CATALOG_SELECTORS);
         return list(call, BlockingQueryTopic.EVERYTHING, authorized -> {
             Map<String, Set<String>> names = new TreeMap<>();
-            selected(call, authorized, authorized.catalog().all())
+            selected(
+                            call,
+                            authorized,
+                            Stream.concat(
+                                    servers(authorized), authorized.catalog().all()))
                     .filter(listing -> filter.test(jsonBuilder.catalogRow(authorized.catalog(), listing)))
                     .forEach(listing -> names.computeIfAbsent(listing.name(), name -> new TreeSet<>())
                             .addAll(listing.document().service().tags()));
@@ -90,7 +95,7 @@ public record ConsulCatalogQueries(
                         .filter(listing -> listing.name().equals(call.name())))
                 .filter(ConsulFilterParser.parse(call, ConsulFilterParser.CHECK_SELECTORS))
                 .toList();
-        return ofService(call, ConsulFilterParser.CHECK_SELECTORS, RowType.CHECKS, row -> !row.nodeCheck())
+        return ofService(call, ConsulFilterParser.CHECK_SELECTORS, RowType.CHECKS, row -> row.nodeCheckId() == null)
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                         ? queries.respondUnshared(
                                 call,
@@ -105,60 +110,100 @@ public record ConsulCatalogQueries(
         return list(
                 call,
                 new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name()),
-                authorized -> ConsulResponses.Rows.of(ConsulJsonBuilder.checks(
-                                authorized.discoverable(authorized.catalog().ofNode(call.name())))
+                authorized -> ConsulResponses.Rows.of(ConsulJsonBuilder.checks(onNode(authorized, call.name()).stream()
+                                .sorted(Comparator.comparing(listing -> !listing.isNodeRecord())))
                         .filter(filter)));
     }
 
+    /** Lists the checks in a state. As in Consul, no check is in any state other than the three statuses, not even in {@code maintenance}. */
     CompletableFuture<HttpResponse> checksInState(ConsulRequest call) {
-        Set<CheckStatus> states = call.name().equals("any")
-                ? EnumSet.allOf(CheckStatus.class)
-                : EnumSet.of(ConsulCheckDefinition.status(call.name()));
+        Set<CheckStatus> states = EnumSet.allOf(CheckStatus.class);
+        states.removeIf(status -> !call.name().equals("any") && !call.name().equals(ConsulInstance.statusName(status)));
         Predicate<Row> filter = filter(call, ConsulFilterParser.CHECK_SELECTORS);
-        return list(
-                call,
-                BlockingQueryTopic.EVERYTHING,
-                authorized -> new ConsulResponses.Rows(
-                        rows(call, authorized, authorized.catalog().instances(), RowType.CHECKS)
-                                .filter(row -> states.contains(row.status()) && filter.test(row))
-                                .map(Row::json)));
+        return list(call, BlockingQueryTopic.EVERYTHING, authorized -> {
+            Stream<InstanceView> nodes = authorized.catalog().storedNodes().values().stream()
+                    .map(StoredConsulNode::listing)
+                    .filter(record -> authorized.may(AccessVerb.DISCOVER, record))
+                    .map(ConsulInstance::view);
+            Stream<InstanceView> services = Stream.concat(
+                    queries.servers().instances(authorized),
+                    authorized.catalog().instances().filter(authorized::mayDiscover));
+            return new ConsulResponses.Rows(rows(call, authorized, Stream.concat(nodes, services), RowType.CHECKS)
+                    .filter(row -> states.contains(row.status()) && filter.test(row))
+                    .map(Row::json));
+        });
     }
 
     CompletableFuture<HttpResponse> nodes(ConsulRequest call) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.NODE_SELECTORS);
-        return list(
-                call,
-                BlockingQueryTopic.EVERYTHING,
-                authorized -> ConsulResponses.Rows.of(authorized.catalog().indexes().byNode().keys().stream()
-                        .flatMap(node ->
-                                selected(call, authorized, authorized.catalog().ofNode(node))
-                                        .max(ConsulNodeOwnership.BY_TRUST)
-                                        .stream())
-                        .map(listing -> jsonBuilder.node(listing.document().node()))
-                        .filter(filter)));
+        BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
+        return list(call, BlockingQueryTopic.EVERYTHING, authorized -> {
+            List<ConsulInstance> servers = servers(authorized).toList();
+            Set<String> names =
+                    new TreeSet<>(authorized.catalog().indexes().byNode().keys());
+            names.addAll(authorized.catalog().storedNodes().keySet());
+            servers.forEach(server -> names.add(server.node()));
+            Stream<ConsulInstance> described = names.stream()
+                    .map(node -> authorized.discoverableOnNode(node, servers))
+                    .filter(listings -> !listings.isEmpty())
+                    .map(listings -> listings.get(listings.size() - 1));
+            return ConsulResponses.Rows.of(described
+                    .filter(listing -> selection.test(List.of(), listing.nodeData()))
+                    .map(jsonBuilder::node)
+                    .filter(filter));
+        });
     }
 
     CompletableFuture<HttpResponse> node(ConsulRequest call) {
+        return ofNode(call, services -> ConsulJsonBuilder.byField("ID", services));
+    }
+
+    CompletableFuture<HttpResponse> nodeServices(ConsulRequest call) {
+        return ofNode(call, Stream::toList);
+    }
+
+    /** Serves {@code catalog/connect} and {@code health/connect}, which find nothing, because Connect services cannot be registered. */
+    CompletableFuture<HttpResponse> connect(ConsulRequest call) {
+        return queries.respond(
+                call,
+                new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
+                authorized -> List.of(),
+                permission(AccessVerb.DISCOVER, call));
+    }
+
+    private CompletableFuture<HttpResponse> ofNode(ConsulRequest call, Function<Stream<ObjectNode>, Object> collect) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
         return list(call, new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name()), authorized -> {
-            List<ConsulInstance> listings = authorized
-                    .discoverable(authorized.catalog().ofNode(call.name()))
-                    .sorted(ConsulNodeOwnership.BY_TRUST)
-                    .toList();
-            return listings.isEmpty()
-                    ? NullNode.getInstance()
-                    : Map.of(
-                            "Node",
-                                    jsonBuilder.node(Collections.max(listings, ConsulNodeOwnership.BY_TRUST)
-                                            .document()
-                                            .node()),
-                            "Services",
-                                    ConsulJsonBuilder.byField(
-                                            "ID",
-                                            listings.stream()
-                                                    .map(each -> jsonBuilder.service(authorized.catalog(), each))
-                                                    .filter(filter)));
+            List<ConsulInstance> listings = onNode(authorized, call.name());
+            if (listings.isEmpty()) {
+                return NullNode.getInstance();
+            }
+            Stream<ObjectNode> services = listings.stream()
+                    .filter(listing -> !listing.isNodeRecord())
+                    .map(each -> jsonBuilder.service(authorized.catalog(), each))
+                    .filter(filter);
+            return Map.of(
+                    "Node",
+                    jsonBuilder.node(Collections.max(listings, ConsulInstance.BY_TRUST)),
+                    "Services",
+                    collect.apply(services));
         });
+    }
+
+    private List<ConsulInstance> onNode(AuthorizedConsulCatalog authorized, String node) {
+        return authorized.discoverableOnNode(node, servers(authorized).toList());
+    }
+
+    private Stream<ConsulInstance> servers(AuthorizedConsulCatalog authorized) {
+        return queries.servers().instances(authorized).map(authorized.catalog()::listing);
+    }
+
+    private Stream<InstanceView> instancesOf(AuthorizedConsulCatalog authorized, String service) {
+        Stream<InstanceView> registered =
+                authorized.catalog().instancesOf(service).filter(authorized::mayDiscover);
+        return service.equalsIgnoreCase(CONSUL_SERVICE)
+                ? Stream.concat(queries.servers().instances(authorized), registered)
+                : registered;
     }
 
     private CompletableFuture<HttpResponse> ofService(
@@ -167,27 +212,24 @@ public record ConsulCatalogQueries(
         return queries.respond(
                 call,
                 new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
-                authorized -> new ConsulResponses.Rows(
-                        rows(call, authorized, authorized.catalog().instancesOf(call.name()), shape)
+                authorized ->
+                        new ConsulResponses.Rows(rows(call, authorized, instancesOf(authorized, call.name()), shape)
                                 .filter(filter)
                                 .map(Row::json)),
                 permission(AccessVerb.DISCOVER, call));
     }
 
-    /**
-     * Returns the JSON rows of the instances that match the request and that the caller may discover. The maintenance check of a Consul
-     * node appears only once.
-     */
+    /** Returns the JSON rows of the instances that match the request. Each check of a Consul node appears only once. */
     private Stream<Row> rows(
             ConsulRequest call, AuthorizedConsulCatalog authorized, Stream<InstanceView> instances, RowType shape) {
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
-        Set<String> inMaintenance = new HashSet<>();
+        Set<List<String>> nodeChecks = new HashSet<>();
         return instances
-                .filter(authorized::mayDiscover)
                 .map(instance -> rowCache.of(authorized.catalog(), instance, shape))
                 .filter(instance -> selection.test(instance.tags(), instance.node()))
                 .mapMulti((instance, rows) -> instance.rows().forEach(row -> {
-                    if (!row.nodeCheck() || inMaintenance.add(instance.node().name())) {
+                    if (row.nodeCheckId() == null
+                            || nodeChecks.add(List.of(instance.node().name(), row.nodeCheckId()))) {
                         rows.accept(row);
                     }
                 }));
@@ -241,15 +283,14 @@ public record ConsulCatalogQueries(
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
         return authorized
                 .discoverable(listings)
-                .filter(listing -> selection.test(
-                        listing.document().service().tags(), listing.document().node()));
+                .filter(listing -> selection.test(listing.document().service().tags(), listing.nodeData()));
     }
 
     /**
      * Returns a predicate that matches the tags and Consul node of an instance against the {@code tag} and {@code node-meta} parameters.
      */
     private static BiPredicate<List<String>, ConsulInstanceData.Node> selection(ConsulRequest call) {
-        List<String> wanted = call.parameters("tag");
+        List<String> wanted = call.route().endsWith("/service/") ? call.query().getAll("tag") : List.of();
         List<String[]> pairs = call.parameters("node-meta").stream()
                 .map(pair -> pair.split(":", 2))
                 .toList();

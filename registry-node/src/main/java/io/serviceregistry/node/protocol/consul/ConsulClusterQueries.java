@@ -9,24 +9,37 @@ import com.linecorp.armeria.common.HttpStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.operation.AdminOperations;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Serves Consul's status and membership endpoints, presenting the registry's nodes as Consul servers. Needs no quorum. */
-record ConsulClusterQueries(AdminOperations administration, ClusterTopology cluster, String datacenter) {
-    /** The Consul version that this API reports and was verified against. Clients enable features based on it. */
-    private static final String VERSION = "1.7.3";
-
+record ConsulClusterQueries(
+        AdminOperations administration,
+        ClusterTopology cluster,
+        ConsulCatalogCache catalogs,
+        ConsulResponses responses,
+        ConsulConfig config) {
     private static final int ALIVE = 1;
     private static final int FAILED = 4;
+
+    /** The size of a network coordinate. Round-trip times are not measured, so every node is at the origin. */
+    private static final int COORDINATE_DIMENSIONS = 8;
 
     /**
      * Returns the leader's address, or an empty string if there is no leader. Spring's health indicator calls this without a token, so an
@@ -34,11 +47,7 @@ record ConsulClusterQueries(AdminOperations administration, ClusterTopology clus
      */
     CompletableFuture<HttpResponse> leader(ConsulRequest call) {
         InetSocketAddress localAddress = call.context().localAddress();
-        return withStatus(
-                        call,
-                        status -> cluster.find(status.leaderId())
-                                .map(leader -> leader.raft().toString())
-                                .orElse(""))
+        return withStatus(call, this::leaderAddress)
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                         ? completedFuture(ConsulResponses.json(
                                 HttpStatus.OK,
@@ -58,7 +67,7 @@ record ConsulClusterQueries(AdminOperations administration, ClusterTopology clus
     }
 
     CompletableFuture<HttpResponse> datacenters(ConsulRequest call) {
-        return withStatus(call, status -> List.of(datacenter));
+        return withStatus(call, status -> List.of(config.datacenter()));
     }
 
     /**
@@ -66,39 +75,110 @@ record ConsulClusterQueries(AdminOperations administration, ClusterTopology clus
      * without {@code Stats}.
      */
     CompletableFuture<HttpResponse> self(ConsulRequest call) {
-        ConsulInstanceData.Node node = call.node();
-        return withStatus(
-                call,
-                status -> Map.of(
-                        "Config",
-                        ConsulJsonBuilder.object()
-                                .put("Datacenter", datacenter)
-                                .put("NodeName", node.name())
-                                .put("Revision", "service-registry " + status.version())
-                                .put("Server", false)
-                                .put("Version", VERSION),
-                        "DebugConfig",
-                        Map.of(),
-                        "Member",
-                        member(node.name(), new HostPort(node.address(), 0), "node", ALIVE),
-                        "Meta",
-                        Map.of(),
-                        "Stats",
-                        Map.of("build", Map.of("version", VERSION))));
+        return findCatalog(call).thenCompose(catalog -> {
+            Optional<StoredConsulNode> stored = findOwnNode(call, catalog);
+            ConsulInstanceData.Node node = stored.map(StoredConsulNode::data).orElse(call.node());
+            return withStatus(
+                    call,
+                    status -> Map.of(
+                            "Config",
+                            ConsulJsonBuilder.object()
+                                    .put("Datacenter", config.datacenter())
+                                    .put("NodeName", node.name())
+                                    .put("NodeID", ConsulJsonBuilder.nodeId(node))
+                                    .put("Revision", "service-registry " + status.version())
+                                    .put("Server", false)
+                                    .put("Version", config.version()),
+                            "Coord",
+                            Map.of(
+                                    "Vec",
+                                    new double[COORDINATE_DIMENSIONS],
+                                    "Error",
+                                    1.5,
+                                    "Adjustment",
+                                    0,
+                                    "Height",
+                                    1e-5),
+                            "DebugConfig",
+                            Map.of(),
+                            "Member",
+                            cluster.find(node.name())
+                                    .map(server -> member(server.id(), server.peer(), "consul", ALIVE))
+                                    .orElseGet(() -> client(node, stored)),
+                            "Meta",
+                            node.meta(),
+                            "Stats",
+                            Map.of(
+                                    "build",
+                                    Map.of("version", config.version()),
+                                    "consul",
+                                    Map.of("leader_addr", leaderAddress(status), "server", "false"))));
+        });
     }
 
+    /** Lists the servers, the nodes that have an agent, and the caller's node. With {@code wan}, lists only the servers. */
     CompletableFuture<HttpResponse> members(ConsulRequest call) {
+        boolean wan = call.flag("wan");
         return administration
                 .members(call.caller())
-                .thenApply(reports -> ConsulResponses.json(
-                        HttpStatus.OK,
-                        reports.stream()
-                                .map(report -> member(
-                                        report.member().id(),
-                                        report.member().peer(),
-                                        "consul",
-                                        report.status().isPresent() ? ALIVE : FAILED))
-                                .toList()));
+                .thenCompose(reports -> findCatalog(call).thenCompose(catalog -> {
+                    Stream<ObjectNode> servers = reports.stream()
+                            .map(report -> member(
+                                    report.member().id() + (wan ? '.' + config.datacenter() : ""),
+                                    report.member().peer(),
+                                    "consul",
+                                    report.status().isPresent() ? ALIVE : FAILED));
+                    return responses.single(
+                            call,
+                            catalog.map(authorized ->
+                                            authorized.catalog().storedNodes().size())
+                                    .orElse(0),
+                            () -> ConsulResponses.json(
+                                    call,
+                                    HttpStatus.OK,
+                                    ConsulResponses.Rows.of(
+                                            wan ? servers : Stream.concat(servers, clients(call, catalog)))));
+                }));
+    }
+
+    private Stream<ObjectNode> clients(ConsulRequest call, Optional<AuthorizedConsulCatalog> catalog) {
+        Optional<StoredConsulNode> own = findOwnNode(call, catalog);
+        Stream<ObjectNode> others = catalog.stream()
+                .flatMap(authorized -> authorized.catalog().storedNodes().values().stream()
+                        .filter(node -> node.hasAgent()
+                                && !node.data().name().equals(call.node().name()))
+                        .filter(node -> authorized.may(AccessVerb.DISCOVER, node.listing()))
+                        .map(node -> client(node.data(), Optional.of(node))));
+        return Stream.concat(Stream.of(client(own.map(StoredConsulNode::data).orElse(call.node()), own)), others)
+                .filter(member -> cluster.find(member.path("Name").asText()).isEmpty());
+    }
+
+    /** Returns the local catalog, or empty if it is unavailable or the caller has no grant. The cluster's status does not depend on it. */
+    private CompletableFuture<Optional<AuthorizedConsulCatalog>> findCatalog(ConsulRequest call) {
+        return catalogs.read(call.caller(), ReadConsistencyParameters.LOCAL)
+                .handle((catalog, failure) -> Optional.ofNullable(catalog));
+    }
+
+    private static Optional<StoredConsulNode> findOwnNode(
+            ConsulRequest call, Optional<AuthorizedConsulCatalog> catalog) {
+        return catalog.flatMap(authorized -> authorized
+                .catalog()
+                .findStoredNode(call.node().name())
+                .filter(node -> authorized
+                        .visibleToAgent(Stream.of(node.listing()))
+                        .findAny()
+                        .isPresent()));
+    }
+
+    private ObjectNode client(ConsulInstanceData.Node node, Optional<StoredConsulNode> stored) {
+        boolean failed = stored.filter(found -> found.state().agentFailed()).isPresent();
+        return member(node.name(), new HostPort(node.address(), 0), "node", failed ? FAILED : ALIVE);
+    }
+
+    private String leaderAddress(NodeStatusReport status) {
+        return cluster.find(status.leaderId())
+                .map(leader -> leader.raft().toString())
+                .orElse("");
     }
 
     private CompletableFuture<HttpResponse> withStatus(ConsulRequest call, Function<NodeStatusReport, Object> body) {
@@ -113,7 +193,7 @@ record ConsulClusterQueries(AdminOperations administration, ClusterTopology clus
                 .put("Addr", address.host())
                 .put("Port", address.port())
                 .put("Status", status);
-        json.putObject("Tags").put("dc", datacenter).put("role", role).put("build", VERSION);
+        json.putObject("Tags").put("dc", config.datacenter()).put("role", role).put("build", config.version());
         return json.put("ProtocolMin", 1)
                 .put("ProtocolMax", 5)
                 .put("ProtocolCur", 2)

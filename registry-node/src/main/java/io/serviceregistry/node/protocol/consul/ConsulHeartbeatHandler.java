@@ -3,13 +3,13 @@ package io.serviceregistry.node.protocol.consul;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.HealthCheck;
 import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.protocol.common.ConditionalWrites;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
-import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -21,9 +21,13 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Handles updates of Consul TTL checks. An update renews the instance's lease, and changes the catalog only if the result has changed. For
- * a check that {@link TtlCheckTimers} expire, it restarts the timer instead, which always changes the catalog.
+ * a check that {@code TtlCheckTimers} expire, it restarts the timer instead, which always changes the catalog.
  */
-record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations registrations) {
+record ConsulHeartbeatHandler(
+        ConsulWriteRetrier retrier,
+        RegistrationOperations registrations,
+        ConsulNodeHandler nodes,
+        DeferredCheckOutputs deferred) {
     /**
      * Minimum interval between updates that change only a check's output, like Consul's {@code check_update_interval}. Otherwise an output
      * that contains a timestamp would wake every watcher at every heartbeat.
@@ -44,20 +48,22 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
     private CompletableFuture<Void> heartbeat(ConsulRequest call, CheckStatus status, String output) {
         return retrier.write(call, authorized -> {
             ConsulInstance listing = find(authorized, call.node().name(), call.name());
+            ApiCaller caller = listing.isNodeRecord() ? ConsulNodeHandler.onBehalfOf(call) : call.caller();
+            String truncated = ConsulCheckDefinition.truncate(output);
             Optional<ConsulInstanceData.CheckLabel> timed = listing.document().checks().stream()
                     .filter(label -> label.id().equals(call.name()) && label.hasTimer())
                     .filter(label -> listing.findCheck(label).isPresent())
                     .findAny();
-            if (timed.isPresent()) {
-                return registrations.update(
-                        call.caller(),
-                        null,
-                        listing.checkUpdate(timed.get(), status, ConsulCheckDefinition.truncate(output)));
-            }
             // Write the status before renewing, so that an expired instance that returns unhealthy never appears
             // healthy.
-            return report(call, authorized, listing, status, ConsulCheckDefinition.truncate(output))
-                    .thenCompose(reported -> ConditionalWrites.renew(registrations, call.caller(), listing.leaseId()));
+            CompletableFuture<?> written = timed.isPresent()
+                    ? registrations.update(caller, null, listing.checkUpdate(timed.get(), status, truncated))
+                    : report(call, caller, authorized, listing, status, truncated)
+                            .thenCompose(reported -> ConditionalWrites.renew(registrations, caller, listing.leaseId()));
+            boolean changesNode = listing.isNodeRecord()
+                    && listing.checks().stream()
+                            .anyMatch(check -> check.label().id().equals(call.name()) && check.status() != status);
+            return changesNode ? written.thenCompose(done -> nodes.sync(listing.node())) : written;
         });
     }
 
@@ -79,6 +85,7 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
 
     private CompletableFuture<?> report(
             ConsulRequest call,
+            ApiCaller caller,
             AuthorizedConsulCatalog authorized,
             ConsulInstance listing,
             CheckStatus status,
@@ -102,11 +109,10 @@ record ConsulHeartbeatHandler(ConsulWriteRetrier retrier, RegistrationOperations
                         - listing.view().instance().modifiedAtMillis()
                 >= OUTPUT_INTERVAL_MILLIS;
         if (check.status() == status && (!due || check.output().equals(output))) {
+            deferred.put(listing, call.name(), check.output(), output);
             return completedFuture(true);
         }
         return registrations.reportCheck(
-                call.caller(),
-                null,
-                new ReportCheck(listing.key(), listing.leaseId(), check.name(), status, output, null));
+                caller, null, new ReportCheck(listing.key(), listing.leaseId(), check.name(), status, output, null));
     }
 }

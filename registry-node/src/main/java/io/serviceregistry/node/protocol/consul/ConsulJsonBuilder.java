@@ -10,6 +10,7 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,18 +25,27 @@ public record ConsulJsonBuilder(String datacenter) {
         return JSON.createObjectNode();
     }
 
-    /** Returns the JSON of a Consul node. The registry does not store nodes separately, so their indexes are always 1. */
-    ObjectNode node(ConsulInstanceData.Node node) {
-        ObjectNode json = object().put(
-                        "ID",
-                        UUID.nameUUIDFromBytes(node.name().getBytes(UTF_8)).toString())
+    /** Returns the JSON of the Consul node of an instance. The indexes of a node that is not stored are 1. */
+    ObjectNode node(ConsulInstance listing) {
+        ConsulInstanceData.Node node = listing.nodeData();
+        ObjectNode json = object().put("ID", nodeId(node))
                 .put("Node", node.name())
                 .put("Address", node.address())
                 .put("Datacenter", datacenter);
         // The kiwi Consul client finds no instances without a wan address.
-        json.putObject("TaggedAddresses").put("lan", node.address()).put("wan", node.address());
+        ObjectNode tagged =
+                json.putObject("TaggedAddresses").put("lan", node.address()).put("wan", node.address());
+        node.taggedAddresses().forEach(tagged::put);
         node.meta().forEach(json.putObject("Meta")::put);
-        return json.put("CreateIndex", 1).put("ModifyIndex", 1);
+        StoredConsulNode stored = listing.storedNode();
+        return stored == null ? json.put("CreateIndex", 1).put("ModifyIndex", 1) : withIndexes(json, stored.record());
+    }
+
+    /** Returns the id of a node, or one that is derived from its name if it has none. */
+    static String nodeId(ConsulInstanceData.Node node) {
+        return node.id().isEmpty()
+                ? UUID.nameUUIDFromBytes(node.name().getBytes(UTF_8)).toString()
+                : node.id();
     }
 
     ObjectNode service(ConsulCatalog catalog, ConsulInstance listing) {
@@ -64,7 +74,7 @@ public record ConsulJsonBuilder(String datacenter) {
 
     /** Returns an element of {@code catalog/service}, which combines the node and the service in one object. */
     ObjectNode catalogRow(ConsulCatalog catalog, ConsulInstance listing) {
-        ObjectNode json = node(listing.document().node());
+        ObjectNode json = node(listing);
         json.set("NodeMeta", json.remove("Meta"));
         definition(catalog, listing)
                 .properties()
@@ -75,17 +85,18 @@ public record ConsulJsonBuilder(String datacenter) {
     /** Returns an element of {@code health/service}. */
     ObjectNode health(ConsulCatalog catalog, ConsulInstance listing) {
         ObjectNode json = object();
-        json.set("Node", node(listing.document().node()));
+        json.set("Node", node(listing));
         json.set("Service", service(catalog, listing));
         checks(Stream.of(listing)).forEach(json.putArray("Checks")::add);
         return json;
     }
 
-    /** Returns the JSON of the instances' checks. A node's maintenance check appears once, even if several of its instances have it. */
+    /** Returns the JSON of the instances' checks. A node's check appears once, even if several of its instances have it. */
     static Stream<ObjectNode> checks(Stream<ConsulInstance> listings) {
-        Set<String> nodesInMaintenance = new HashSet<>();
+        Set<List<String>> nodeChecks = new HashSet<>();
         return listings.flatMap(listing -> listing.checks().stream()
-                .filter(check -> !isNodeCheck(check) || nodesInMaintenance.add(listing.node()))
+                .filter(check -> !check.ofNode()
+                        || nodeChecks.add(List.of(listing.node(), check.label().id())))
                 .map(check -> check(listing, check)));
     }
 
@@ -97,7 +108,7 @@ public record ConsulJsonBuilder(String datacenter) {
 
     static ObjectNode check(ConsulInstance listing, ConsulInstance.CheckState check) {
         ConsulInstanceData.CheckLabel label = check.label();
-        boolean nodeCheck = isNodeCheck(check);
+        boolean nodeCheck = check.ofNode();
         ObjectNode json = object().put("Node", listing.node())
                 .put("CheckID", label.id())
                 .put("Name", label.name())
@@ -109,13 +120,13 @@ public record ConsulJsonBuilder(String datacenter) {
                 .put("Type", label.type());
         (nodeCheck ? List.<String>of() : listing.document().service().tags())
                 .forEach(json.putArray("ServiceTags")::add);
-        json.putObject("Definition");
-        return withIndexes(json, listing);
-    }
-
-    static boolean isNodeCheck(ConsulInstance.CheckState check) {
-        return check.label().type().equals(ConsulInstance.MAINTENANCE)
-                && check.label().id().equals(ConsulInstance.NODE_MAINTENANCE);
+        json.set(
+                "Definition",
+                label.definition().isEmpty()
+                        ? object()
+                        : ConsulResponses.tree(label.definition().getBytes(UTF_8)));
+        StoredConsulNode stored = listing.storedNode();
+        return withIndexes(json, nodeCheck && stored != null ? stored.record() : listing);
     }
 
     private static ObjectNode withIndexes(ObjectNode json, ConsulInstance listing) {

@@ -10,6 +10,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the encoded JSON of each instance for Consul's lists of services and checks, so that a change re-encodes only the affected
@@ -38,10 +39,10 @@ final class ConsulJsonRowCache {
      * One encoded element of a JSON array.
      *
      * @param status the status of the check, or the worst status of the instance's checks
-     * @param nodeCheck true for the maintenance check of a Consul node, which each of its instances repeats
+     * @param nodeCheckId the id of a check of the Consul node, which each of its instances repeats; null for any other row
      */
     @SuppressWarnings("ArrayRecordComponent") // rows are never compared
-    record Row(byte[] json, CheckStatus status, boolean nodeCheck) {}
+    record Row(byte[] json, CheckStatus status, @Nullable String nodeCheckId) {}
 
     /** The encoded JSON rows of an instance, with the Consul node and tags by which queries filter instances. */
     record EncodedInstance(ConsulInstanceData.Node node, List<String> tags, List<Row> rows) {
@@ -79,25 +80,25 @@ final class ConsulJsonRowCache {
         return cache.get(
                 new Key(key, type, catalog.hasFineWeights(key.service())),
                 instance,
-                changed -> encode(catalog, ConsulInstance.of(changed), type));
+                changed -> encode(catalog, catalog.listing(changed), type));
     }
 
     private EncodedInstance encode(ConsulCatalog catalog, ConsulInstance listing, RowType type) {
         List<Row> rows = switch (type) {
             case CATALOG ->
                 List.of(new Row(
-                        ConsulResponses.bytes(jsonBuilder.catalogRow(catalog, listing)), listing.status(), false));
+                        ConsulResponses.bytes(jsonBuilder.catalogRow(catalog, listing)), listing.status(), null));
             case HEALTH ->
-                List.of(new Row(ConsulResponses.bytes(jsonBuilder.health(catalog, listing)), listing.status(), false));
+                List.of(new Row(ConsulResponses.bytes(jsonBuilder.health(catalog, listing)), listing.status(), null));
             case CHECKS ->
                 listing.checks().stream()
                         .map(check -> new Row(
                                 ConsulResponses.bytes(ConsulJsonBuilder.check(listing, check)),
                                 check.status(),
-                                ConsulJsonBuilder.isNodeCheck(check)))
+                                check.ofNode() ? check.label().id() : null))
                         .toList();
         };
         return new EncodedInstance(
-                listing.document().node(), listing.document().service().tags(), rows);
+                listing.nodeData(), listing.document().service().tags(), rows);
     }
 }

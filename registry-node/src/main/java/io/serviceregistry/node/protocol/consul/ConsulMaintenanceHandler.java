@@ -2,7 +2,6 @@ package io.serviceregistry.node.protocol.consul;
 
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
-import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -10,17 +9,22 @@ import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Implements Consul's maintenance mode by setting the instance's own status to {@code OUT_OF_SERVICE}. A status override would require the
- * operate permission, and would survive the deregistration that ends maintenance in Consul. Node maintenance is applied to each instance of
- * the Consul node.
+ * operate permission, and would survive the deregistration that ends maintenance in Consul. Node maintenance is stored in the Consul node if
+ * the caller has the permission for it, and is applied to each of its instances.
  */
 record ConsulMaintenanceHandler(
-        ConsulWriteRetrier retrier, RegistrationOperations registrations, AdminOperations administration) {
+        ConsulWriteRetrier retrier,
+        RegistrationOperations registrations,
+        AdminOperations administration,
+        ConsulNodeHandler nodes) {
     CompletableFuture<Void> setForService(ConsulRequest call) {
         String reason = reason(call);
         return retrier.write(call, authorized -> {
@@ -49,18 +53,26 @@ record ConsulMaintenanceHandler(
         return retrier.write(call, authorized -> {
             List<ConsulInstance> listings =
                     authorized.requireWritableNode(call, call.node().name()).toList();
-            if (listings.isEmpty() && !reason.isEmpty()) {
-                throw ConsulApiException.invalid(
-                        "The node " + MessageEscaper.quote(call.node().name())
-                                + " has no services; maintenance of an empty node is not supported");
-            }
-            return ConsulWriteRetrier.sequentially(
+            Supplier<CompletableFuture<?>> setServices = () -> ConsulWriteRetrier.sequentially(
                     listings.stream(),
                     each -> set(
                             call,
                             each,
                             new ConsulInstanceData.Maintenance(
                                     each.maintenance().ofService(), reason)));
+            ConsulRegistration node = ConsulNodeHandler.current(authorized, call.node());
+            boolean wasStored = !node.maintenance().equals(ConsulInstanceData.Maintenance.NONE);
+            if (!authorized.mayWriteNode(call.node().name())
+                    && !wasStored
+                    && (!listings.isEmpty() || reason.isEmpty())) {
+                return setServices.get();
+            }
+            Supplier<CompletableFuture<?>> setNode =
+                    () -> nodes.put(call, authorized, node.with(new ConsulInstanceData.Maintenance(reason, "")));
+            // In this order, the services are OUT_OF_SERVICE for as long as the node is in maintenance, and never DOWN.
+            return reason.isEmpty() || wasStored
+                    ? setNode.get().thenCompose(done -> setServices.get())
+                    : setServices.get().thenCompose(done -> setNode.get());
         });
     }
 

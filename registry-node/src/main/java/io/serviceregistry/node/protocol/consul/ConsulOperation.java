@@ -63,10 +63,12 @@ record ConsulOperation(Methods methods, String path, Function<ConsulRequest, Com
         return request.method() == method()
                 || (methods == Methods.PUT_OR_PYTHONS_GET
                         && request.method() == HttpMethod.GET
-                        && request.get("user-agent", "")
-                                .toLowerCase(Locale.ROOT)
-                                .startsWith("python")
+                        && isFromPython(request)
                         && BROWSER_HEADERS.stream().noneMatch(request::contains));
+    }
+
+    static boolean isFromPython(RequestHeaders request) {
+        return request.get("user-agent", "").toLowerCase(Locale.ROOT).startsWith("python");
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
-import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulFieldErrors;
@@ -19,21 +18,25 @@ import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
-/** Registers and deregisters services and their checks for Consul's {@code /v1/agent} and {@code /v1/catalog} endpoints. */
+/** Registers and deregisters services and their checks for Consul's {@code /v1/agent} endpoints and for the {@link ConsulCatalogHandler}. */
 public record ConsulRegistrationHandler(
-        ConsulWriteRetrier retrier, RegistrationOperations registrations, ConsulConfig config, RateLimitedLog log) {
+        ConsulWriteRetrier retrier,
+        RegistrationOperations registrations,
+        ConsulNodeHandler nodes,
+        ConsulConfig config,
+        RateLimitedLog log) {
     /**
      * Maximum number of instances that are scanned to find out if their Consul node is in maintenance. More than a typical host has, but
      * fewer than a whole fleet behind one address.
      */
     private static final int MAX_SCANNED_INSTANCES = 256;
 
-    private static final String CATALOG_NAME_FIELD = "Service.Service";
+    static final String CATALOG_NAME_FIELD = "Service.Service";
 
     private static final String REPLACED_WARNING =
             "Service ID %s of Consul node %s at %s was replaced by one at %s, registered from %s."
@@ -46,37 +49,48 @@ public record ConsulRegistrationHandler(
         boolean keep = !call.flag("replace-existing-checks");
         return retrier.writeUntilAvailable(
                 call,
-                authorized -> register(
-                                call,
-                                authorized,
-                                registration,
-                                check -> keep && check.label().added())
+                authorized -> register(call, authorized, registration, check -> keep)
                         .thenRun(() -> warnIfHostChanged(call, authorized, registration)));
     }
 
+    /** Serves {@code agent/service/deregister}. As in Consul, it succeeds if the service does not exist. */
     CompletableFuture<Void> deregister(ConsulRequest call) {
+        String node = call.node().name();
         return retrier.write(
                 call,
-                authorized ->
-                        remove(call, requireService(authorized, call.node().name(), call.name())));
+                authorized -> ConsulWriteRetrier.sequentially(
+                        authorized
+                                .find(node, call.name())
+                                // The write rejects a caller that can see the service, but may not remove it.
+                                .or(() -> authorized
+                                        .discoverable(authorized.catalog().withId(node, call.name()))
+                                        .findFirst())
+                                .stream(),
+                        listing -> remove(call, listing)));
     }
 
     CompletableFuture<Void> registerCheck(ConsulRequest call) {
         ConsulJsonObject body = call.body();
         String name = body.text("Name");
         String serviceId = body.text("ServiceID");
-        if (name.isEmpty() || serviceId.isEmpty()) {
-            throw ConsulApiException.invalid(
-                    name.isEmpty()
-                            ? "Missing check name: set Name"
-                            : "Missing ServiceID: node checks are not supported");
+        if (name.isEmpty()) {
+            throw ConsulApiException.invalid("Missing check name: set Name");
         }
-        ConsulCheckDefinition check =
-                ConsulCheckDefinition.read(body, name, name, call.node().address(), true);
-        return retrier.write(
-                call,
-                authorized -> addChecks(
-                        call, authorized, requireService(authorized, call.node().name(), serviceId), List.of(check)));
+        List<ConsulCheckDefinition> checks =
+                List.of(ConsulCheckDefinition.read(body, name, name, call.node().address(), true));
+        return retrier.write(call, authorized -> {
+            if (serviceId.isEmpty()) {
+                return nodes.put(
+                        call,
+                        authorized,
+                        ConsulNodeHandler.withChecks(ConsulNodeHandler.current(authorized, call.node()), checks));
+            }
+            ConsulInstance service = authorized
+                    .find(call.node().name(), serviceId)
+                    .orElseThrow(() -> ConsulApiException.invalid(
+                            "ServiceID " + MessageEscaper.quote(serviceId) + " does not exist"));
+            return addChecks(call, authorized, service, checks);
+        });
     }
 
     CompletableFuture<Void> deregisterCheck(ConsulRequest call) {
@@ -91,80 +105,6 @@ public record ConsulRegistrationHandler(
                         call.name()));
     }
 
-    CompletableFuture<Void> registerInCatalog(ConsulRequest call) {
-        ConsulJsonObject body = call.body();
-        String node = node(body);
-        List<ConsulJsonObject> given = ConsulRegistration.checksOf(body);
-        List<ConsulCheckDefinition> checks =
-                given.stream().map(ConsulCheckDefinition::passive).toList();
-        ConsulJsonObject service = body.object("Service");
-        List<String> ids = Stream.concat(
-                        Stream.of(service.text("ID", service.text("Service"))),
-                        given.stream().map(check -> check.text("ServiceID")))
-                .filter(id -> !id.isEmpty())
-                .distinct()
-                .toList();
-        if (ids.size() != 1) {
-            throw ConsulApiException.invalid(
-                    "One service or its checks must be given: set Service, or the same ServiceID in each check. Nodes without a service are not supported");
-        }
-        if (service.isEmpty()) {
-            return retrier.write(
-                    call,
-                    authorized -> addChecks(call, authorized, requireService(authorized, node, ids.get(0)), checks));
-        }
-        if (body.text("Address", service.text("Address")).isEmpty()) {
-            throw ConsulApiException.invalid("Must provide address: set Address or Service.Address");
-        }
-        ConsulRegistration registration = ConsulRegistration.read(
-                        new ConsulInstanceData.Node(
-                                node,
-                                ConsulRegistration.host("node", body.text("Address")),
-                                body.map("NodeMeta", ConsulJsonObject::text)),
-                        ConsulRegistration.requireName(CATALOG_NAME_FIELD, service.text("Service")),
-                        service)
-                .with(checks);
-        boolean skipNode = body.flag("SkipNodeUpdate");
-        return retrier.write(call, authorized -> {
-            ConsulNodeOwnership.NodeUpdate update =
-                    ConsulNodeOwnership.update(call, authorized, registration, skipNode);
-            return ConsulWriteRetrier.sequentially(
-                            update.instancesToUpdate().stream(), other -> move(call, authorized, other, update.node()))
-                    .thenCompose(
-                            moved -> register(call, authorized, registration.withNode(update.node()), check -> true));
-        });
-    }
-
-    private CompletableFuture<?> move(
-            ConsulRequest call,
-            AuthorizedConsulCatalog authorized,
-            ConsulInstance listing,
-            ConsulInstanceData.Node to) {
-        return put(call, authorized, ConsulRegistration.of(listing).withNode(to.asGuest(listing.isGuest())));
-    }
-
-    /** Serves {@code catalog/deregister}. Succeeds if the service, check or node does not exist. */
-    CompletableFuture<Void> deregisterInCatalog(ConsulRequest call) {
-        ConsulJsonObject body = call.body();
-        String node = node(body);
-        String serviceId = body.text("ServiceID");
-        String checkId = body.text("CheckID");
-        // Reject unknown fields: a misspelled ServiceID would deregister the whole node.
-        body.requireAllRead("Address", "Token", "WriteRequest");
-        return retrier.write(call, authorized -> {
-            if (serviceId.isEmpty() && !checkId.isEmpty()) {
-                return ConsulWriteRetrier.sequentially(
-                        authorized.findByCheck(node, checkId).stream(),
-                        listing -> removeCheck(call, authorized, listing, checkId));
-            }
-            return ConsulWriteRetrier.sequentially(
-                    serviceId.isEmpty()
-                            ? authorized.requireWritableNode(call, node)
-                            : authorized.find(node, serviceId).stream(),
-                    listing -> remove(call, listing));
-        });
-    }
-
     static ConsulInstance requireService(AuthorizedConsulCatalog authorized, String node, String id) {
         return authorized.find(node, id).orElseThrow(() -> ConsulApiException.unknown("service", id));
     }
@@ -173,7 +113,7 @@ public record ConsulRegistrationHandler(
      * Registers a service. As with a Consul agent, maintenance mode survives re-registration, and reusing an id with another service name
      * removes the old instance.
      */
-    private CompletableFuture<?> register(
+    CompletableFuture<?> register(
             ConsulRequest call,
             AuthorizedConsulCatalog authorized,
             ConsulRegistration given,
@@ -196,11 +136,11 @@ public record ConsulRegistrationHandler(
                         given.mergeChecks(ConsulCheckDefinition.of(old), retain).with(old.maintenance()))
                 .orElseGet(() ->
                         given.with(new ConsulInstanceData.Maintenance("", nodeMaintenanceReason(node, authorized))));
-        return put(
-                        call,
-                        authorized,
-                        registration.withNode(
-                                given.node().asGuest(!ConsulNodeOwnership.mayClaim(call, authorized, node))))
+        ConsulInstanceData.Node data = catalog.findStoredNode(node)
+                .filter(StoredConsulNode::isDefined)
+                .map(stored -> given.node().withAddress(stored.data().address()))
+                .orElse(given.node());
+        return put(call, authorized, registration.withNode(data.asGuest(!authorized.mayClaim(call, node))))
                 .thenCompose(done -> ConsulWriteRetrier.sequentially(renamed.stream(), old -> remove(call, old)));
     }
 
@@ -223,10 +163,18 @@ public record ConsulRegistrationHandler(
     }
 
     /**
-     * Returns the maintenance reason of a Consul node, or an empty string. Considers only instances that the caller may register, so that
-     * other callers cannot put its service into maintenance.
+     * Returns the maintenance reason of a Consul node, or an empty string. Besides the stored node, considers only instances that the caller
+     * may register, so that callers without the permission for the node cannot put its service into maintenance.
      */
     private static String nodeMaintenanceReason(String node, AuthorizedConsulCatalog authorized) {
+        String stored = authorized
+                .catalog()
+                .findStoredNode(node)
+                .map(StoredConsulNode::maintenanceReason)
+                .orElse("");
+        if (!stored.isEmpty()) {
+            return stored;
+        }
         return authorized
                 .catalog()
                 .ofNode(node)
@@ -237,7 +185,7 @@ public record ConsulRegistrationHandler(
                 .orElse("");
     }
 
-    private CompletableFuture<?> addChecks(
+    CompletableFuture<?> addChecks(
             ConsulRequest call,
             AuthorizedConsulCatalog authorized,
             ConsulInstance listing,
@@ -246,32 +194,26 @@ public record ConsulRegistrationHandler(
         return put(call, authorized, current.with(checks).mergeChecks(current.checks(), check -> true));
     }
 
-    private CompletableFuture<?> removeCheck(
+    /** Removes a check from a service or a node record. */
+    CompletableFuture<?> removeCheck(
             ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulInstance listing, String checkId) {
         ConsulRegistration current = ConsulRegistration.of(listing);
-        return put(
-                call,
-                authorized,
-                current.with(current.checks().stream()
-                        .filter(check -> !check.label().id().equals(checkId))
-                        .toList()));
+        ConsulRegistration remaining = current.with(current.checks().stream()
+                .filter(check -> !check.label().id().equals(checkId))
+                .toList());
+        return listing.isNodeRecord() ? nodes.put(call, authorized, remaining) : put(call, authorized, remaining);
     }
 
     /** Writes a full registration. Check changes need one too, because they affect endpoints and the TTL, which an update cannot change. */
     private CompletableFuture<?> put(
             ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration registration) {
         ConsulCatalog catalog = authorized.catalog();
-        for (ConsulCheckDefinition check : registration.checks()) {
-            if (authorized
-                    .findByCheck(registration.node().name(), check.label().id())
-                    .filter(other -> !other.id().equals(registration.service().id()))
-                    .isPresent()) {
-                throw ConsulApiException.invalid("Invalid check: another service of this node has the CheckID "
-                        + MessageEscaper.quote(check.label().id()) + ": choose another one");
-            }
-        }
+        authorized.requireUniqueChecks(registration, false);
+        ConsulRegistration onNode = registration.withNode(StoredConsulNode.applyTo(
+                registration.node(),
+                catalog.storedNodes().get(registration.node().name())));
         try {
-            return replace(registrations, call.caller(), catalog, registration.toDraft(catalog.namespace(), false));
+            return replace(registrations, call.caller(), catalog, onNode.toDraft(catalog.namespace(), false));
         } catch (FieldValidationException e) {
             throw ConsulFieldErrors.of(
                     e, registration, call.route().startsWith("catalog/") ? CATALOG_NAME_FIELD : "Name");
@@ -294,18 +236,10 @@ public record ConsulRegistrationHandler(
                         .orElse(0L));
     }
 
-    private CompletableFuture<?> remove(ConsulRequest call, ConsulInstance listing) {
+    CompletableFuture<?> remove(ConsulRequest call, ConsulInstance listing) {
         if (config.bridge().isPresent()) {
             listing.requireNotCopied();
         }
         return registrations.deregister(call.caller(), null, listing.key(), listing.leaseId());
-    }
-
-    private String node(ConsulJsonObject body) {
-        ConsulRoutes.requireDatacenter(body.text("Datacenter"), config.datacenter());
-        if (body.text("Node").isEmpty()) {
-            throw ConsulApiException.invalid("Must provide node: set Node");
-        }
-        return body.text("Node");
     }
 }

@@ -91,7 +91,7 @@ record ConsulRoutes(List<ConsulOperation> operations, String datacenter) impleme
         List<ConsulOperation> atPath =
                 operations.stream().filter(each -> each.matches(path)).toList();
         if (atPath.isEmpty()) {
-            throw unsupported(request.method(), path);
+            throw unsupported(request.headers(), path);
         }
         ConsulOperation operation = atPath.stream()
                 .filter(each -> each.path().equals(atPath.get(0).path()) && each.acceptsMethod(request.headers()))
@@ -118,10 +118,13 @@ record ConsulRoutes(List<ConsulOperation> operations, String datacenter) impleme
         return operation.handler().apply(call);
     }
 
-    /** Returns the error for an unsupported path. Avoids status 405, whose body python-consul tries to parse as JSON. */
-    private static ConsulApiException unsupported(HttpMethod method, String path) {
+    /**
+     * Returns the error for an unsupported path. python-consul shows the text only for status 400: it parses the body of a 405 as JSON, and
+     * reads a 404 as an empty result.
+     */
+    private static ConsulApiException unsupported(RequestHeaders request, String path) {
         return new ConsulApiException(
-                method == HttpMethod.GET ? 404 : 400,
+                request.method() == HttpMethod.GET && !ConsulOperation.isFromPython(request) ? 404 : 400,
                 MessageEscaper.quote("/v1/" + path) + " is not supported by this registry");
     }
 

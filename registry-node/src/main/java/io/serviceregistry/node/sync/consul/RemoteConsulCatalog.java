@@ -133,12 +133,7 @@ final class RemoteConsulCatalog {
     private static ConsulRegistration original(String name, ConsulJsonObject entry) {
         ConsulJsonObject node = entry.object("Node");
         ConsulRegistration service = ConsulRegistration.read(
-                new ConsulInstanceData.Node(
-                        node.text("Node"),
-                        ConsulRegistration.host("node", node.text("Address")),
-                        node.map("Meta", ConsulJsonObject::text)),
-                name,
-                entry.object("Service"));
+                ConsulInstanceData.Node.read(node.text("Node"), node, "Meta"), name, entry.object("Service"));
         CheckStatus worst = CheckStatus.PASSING;
         String maintenanceReason = "";
         for (ConsulJsonObject check : entry.objects("Checks")) {

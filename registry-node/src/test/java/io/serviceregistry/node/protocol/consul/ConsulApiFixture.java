@@ -51,7 +51,8 @@ public final class ConsulApiFixture implements AutoCloseable {
 
     ConsulApiFixture(Optional<ServerUrl> bridge) throws Exception {
         api = new ConsulApiServer(
-                new ConsulConfig(new CompatApiConfig("consul", true, 0, "default"), bridge, "dc1"),
+                new ConsulConfig(
+                        new CompatApiConfig("consul", true, 0, "default"), bridge, "dc1", ConsulConfig.DEFAULT_VERSION),
                 MAX_WAITING,
                 new ConsulApiServer.Dependencies(
                         node.useCases,
@@ -106,6 +107,13 @@ public final class ConsulApiFixture implements AutoCloseable {
     /** Sends a GET and returns all values of a field in the response, at any depth. */
     public List<String> findValues(String field, String path) throws IOException {
         return get(path).findValuesAsText(field);
+    }
+
+    /** Sends a GET for {@code health/service}, and returns the ids of the services in the response. */
+    public List<String> serviceIds(String path) throws IOException {
+        return get(path).findValues("Service").stream()
+                .map(service -> service.path("ID").asText())
+                .toList();
     }
 
     public long index(String path) {

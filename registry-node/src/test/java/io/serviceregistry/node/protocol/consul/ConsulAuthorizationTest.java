@@ -21,7 +21,7 @@ class ConsulAuthorizationTest {
     private final ConsulApiFixture agent = new ConsulApiFixture();
 
     ConsulAuthorizationTest() throws Exception {
-        agent.register("'Name':'secret'");
+        agent.register("'Name':'secret','Check':{'TTL':'1h'}");
         agent.node.applyAsOperator(
                 AuthFixtures.grant("web", AuthFixtures.rule(AccessVerb.REGISTER, "web")),
                 AuthFixtures.grant("some", AuthFixtures.rule(AccessVerb.DISCOVER, "SECRET")),
@@ -88,7 +88,7 @@ class ConsulAuthorizationTest {
             assertThat(agent.send(line, tokenHeader("web"))).startsWith("403");
         }
         assertThat(agent.send("PUT agent/service/deregister/secret", tokenHeader("web")))
-                .startsWith("404");
+                .isEqualTo(agent.send("PUT agent/service/deregister/unknown", tokenHeader("web")));
         agent.register("'Name':'web','ID':'secret'", tokenHeader("web"));
         agent.put("agent/service/deregister/secret", tokenHeader("web"));
         assertThat(agent.instances("secret")).hasSize(1);

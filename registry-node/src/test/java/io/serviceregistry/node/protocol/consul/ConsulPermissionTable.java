@@ -32,6 +32,8 @@ public final class ConsulPermissionTable {
             REGISTER  PUT agent/service/deregister/a
             REGISTER  PUT catalog/register {'Node':'n','Address':'h','Service':{'Service':'a'}}
             REGISTER  PUT catalog/deregister {'Node':'n'}
+            REGISTER  PUT agent/heartbeat {'TTL':'1h'}
+            REGISTER  PUT agent/leave
             ANY_GRANT GET agent/services
             ANY_GRANT GET agent/checks
             ANY_GRANT GET agent/service/a
@@ -46,6 +48,9 @@ public final class ConsulPermissionTable {
             DISCOVER  GET catalog/service/a
             DISCOVER  GET catalog/nodes
             DISCOVER  GET catalog/node/a
+            DISCOVER  GET catalog/node-services/a
+            DISCOVER  GET catalog/connect/a
+            DISCOVER  GET health/connect/a
             DISCOVER  GET health/service/a
             DISCOVER  GET health/checks/a
             DISCOVER  GET health/node/a

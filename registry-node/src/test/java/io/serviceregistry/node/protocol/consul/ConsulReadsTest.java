@@ -63,15 +63,19 @@ class ConsulReadsTest {
                         "CreateIndex",
                         "ModifyIndex");
         for (String passing :
-                List.of("passing", "passing=", "passing=1", "passing=True", "filter=Checks.Status==passing")) {
+                List.of("passing", "passing=", "passing=1", "passing=True", "filter=not(Checks.Status!=passing)")) {
             assertThat(agent.get("health/service/Web")).hasSize(2);
-            assertThat(agent.findValues("ServiceID", "health/service/Web?" + passing))
-                    .containsExactly("a");
+            assertThat(agent.serviceIds("health/service/Web?" + passing)).containsExactly("a");
         }
         assertThat(agent.get("health/service/Web?passing=false&near=_agent&dc=DC1"))
                 .hasSize(2);
-        assertThat(agent.findValues("Status", "health/state/any")).containsExactly("passing", "critical");
-        assertThat(agent.findValues("Node", "catalog/nodes")).containsExactly("127.0.0.1");
+        assertThat(agent.get("health/service/Web?filter=Checks.CheckID==serfHealth"))
+                .hasSize(2);
+        assertThat(agent.get("health/service/Web?tag=")).isEmpty();
+        assertThat(agent.get("health/state/maintenance")).isEmpty();
+        assertThat(agent.findValues("Status", "health/state/any?filter=Node==127.0.0.1"))
+                .containsExactly("passing", "critical");
+        assertThat(agent.findValues("Node", "catalog/nodes")).containsExactly("127.0.0.1", "n1", "n2");
         assertThat(agent.get("catalog/node/127.0.0.1").path("Services").fieldNames())
                 .toIterable()
                 .containsExactly("a", "b");
@@ -85,7 +89,11 @@ class ConsulReadsTest {
         assertThat(agent.get("agent/self")).allMatch(JsonNode::isObject);
         assertThat(agent.get("agent/self").path("Stats")).isNotEmpty().allMatch(JsonNode::isObject);
         assertThat(agent.get("agent/self").at("/Config/Datacenter").asText()).isEqualTo("dc1");
-        assertThat(agent.findValues("Status", "agent/members")).containsExactly("1", "4");
+        assertThat(agent.findValues("Status", "agent/members")).containsExactly("1", "4", "1");
+        assertThat(agent.get("agent/members")).contains(agent.get("agent/self").get("Member"));
+        assertThat(agent.findValues("Name", "agent/members?wan=1")).containsExactly("n1.dc1", "n2.dc1");
+        assertThat(agent.findValues("Node", "catalog/service/consul")).containsExactly("n1", "n2");
+        assertThat(agent.findValues("CheckID", "health/node/n1")).containsExactly("serfHealth");
         assertThat(agent.send("GET catalog/datacenters")).isEqualTo("200 ['dc1']");
         assertThat(agent.get("status/peers")).hasSize(2).contains(agent.get("status/leader"));
     }
@@ -125,7 +133,7 @@ class ConsulReadsTest {
     void eachQueryIsWokenByTheFirstRegistrationAndTheLastRemoval() {
         for (String path :
                 List.of("health/service/web", "catalog/services", "health/state/any", "catalog/node/127.0.0.1")) {
-            for (String write : List.of("register {'Name':'web'}", "deregister/web")) {
+            for (String write : List.of("register {'Name':'web','Check':{'TTL':'9s'}}", "deregister/web")) {
                 long index = agent.index(path);
                 var waiting = agent.sendAsync("GET " + path + "?index=" + index);
                 agent.awaitWaiting(1);
@@ -140,11 +148,11 @@ class ConsulReadsTest {
     @Test
     void heartbeatsAndUnrelatedChangesDoNotWakeBlockingQueries() {
         agent.register("'Name':'web','Check':{'TTL':'9s','Status':'passing'}");
-        agent.register("'Name':'db'");
+        agent.register("'Name':'db','Check':{'TTL':'9s'}");
         long index = agent.index("health/service/web");
         long namesIndex = agent.index("catalog/services");
         agent.put("agent/check/pass/service:web?note=later");
-        agent.register("'Name':'db','ID':'second'");
+        agent.put("agent/check/pass/service:db");
 
         assertThat(agent.index("health/service/web?wait=1ms&index=" + index)).isEqualTo(index);
         var all = List.of(
@@ -155,6 +163,37 @@ class ConsulReadsTest {
         agent.awaitWaiting(4);
         agent.node.admission.stop();
         assertThat(all).allSatisfy(each -> assertThat(each.join().statusCode()).isEqualTo(500));
+    }
+
+    @Test
+    void theListOfServicesIsWokenByAnotherInstance() {
+        agent.register("'Name':'db'");
+        var waiting = agent.sendAsync("GET catalog/services?index=" + agent.index("catalog/services"));
+        agent.awaitWaiting(1);
+        agent.register("'Name':'db','ID':'second'");
+        assertThat(waiting.join().statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void aQueryWithAHashWaitsForAnotherDefinition() throws Exception {
+        agent.register("'Name':'web','Check':{'TTL':'9s'}");
+        String path = "agent/service/web?hash="
+                + agent.get("agent/service/web").get("ContentHash").asText();
+        var waiting = agent.sendAsync("GET " + path);
+        agent.awaitWaiting(1);
+        agent.put("agent/check/pass/service:web");
+        assertThat(path)
+                .endsWith(agent.get(path + "&wait=1ms").get("ContentHash").asText());
+
+        agent.register("'Name':'web','Port':81");
+        assertThat(waiting.join().body())
+                .contains(
+                        ":81",
+                        waiting.join()
+                                .headers()
+                                .firstValue("X-Consul-ContentHash")
+                                .orElseThrow());
+        agent.awaitWaiting(0);
     }
 
     @Test

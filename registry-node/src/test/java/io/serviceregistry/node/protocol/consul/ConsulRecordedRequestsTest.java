@@ -95,7 +95,9 @@ class ConsulRecordedRequestsTest {
     private static void assertShape(String path, JsonNode actual, JsonNode recorded) {
         assertThat(actual.getNodeType()).as(path).isEqualTo(recorded.getNodeType());
         if (recorded.has(0)) {
-            assertShape(path, actual.path(0), recorded.get(0));
+            // The stub server left out serfHealth, which Consul lists first.
+            boolean serfFirst = actual.path(0).path("CheckID").asText().equals("serfHealth");
+            assertShape(path, actual.path(serfFirst ? 1 : 0), recorded.get(0));
         } else if (recorded.isValueNode() && path.matches("/(Service|Checks)/(?!Node|Type|.*Index).*")) {
             assertThat(actual).as(path).isEqualTo(recorded);
         } else if (!path.endsWith("Definition")) { // Consul itself leaves Definition empty

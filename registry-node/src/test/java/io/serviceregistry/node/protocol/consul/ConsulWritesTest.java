@@ -251,6 +251,15 @@ class ConsulWritesTest {
     }
 
     @Test
+    void aNewRegistrationKeepsTheOldChecksUnlessItReplacesThem() {
+        agent.register(WEB);
+        agent.register("'Name':'web'");
+        assertThat(health()).isEqualTo("503 critical");
+        agent.put("agent/service/register?replace-existing-checks {'Name':'web'}");
+        assertThat(agent.send("GET agent/checks")).isEqualTo("200 {}");
+    }
+
+    @Test
     void nodeMaintenanceAppliesToNewServicesAndKeepsServiceMaintenance() throws Exception {
         agent.register("'Name':'db'");
         agent.put("agent/service/maintenance/db?enable=true");
@@ -272,12 +281,11 @@ class ConsulWritesTest {
                             + id + "'}}");
         }
         agent.put("catalog/register {'Node':'ext','Check':{'CheckID':'c','ServiceID':'a','Status':'warning'}}");
-        assertThat(agent.findValues("ServiceID", "health/service/db?passing&node-meta=r:1"))
-                .containsExactly("b");
+        assertThat(agent.serviceIds("health/service/db?passing&node-meta=r:1")).containsExactly("b");
         assertThat(agent.get("health/service/db?node-meta=r:2")).isEmpty();
         agent.put("catalog/deregister {'Node':'ext','CheckID':'c'}");
         agent.put("catalog/deregister {'Node':'ext','ServiceID':'b'}");
-        assertThat(agent.findValues("ServiceID", "health/service/db?passing")).containsExactly("a");
+        assertThat(agent.serviceIds("health/service/db?passing")).containsExactly("a");
         agent.put("catalog/deregister {'Node':'ext'}");
         assertThat(agent.send("GET catalog/node/ext")).isEqualTo("200 null");
     }
@@ -416,15 +424,20 @@ class ConsulWritesTest {
         CHECKS {'HTTP':'http://h'}]}                          | 400 Invalid check: Interval
         CHECKS {'TCP':'h','Interval':'1s'}]}                  | 400 Invalid check: TCP
         CHECKS {'HTTP':'http://h','Interval':'1s','Body':'x'}]} | 400 The field 'Body'
-        PUT agent/check/register {'Name':'c','TTL':'1s'}      | 400 Missing ServiceID
-        PUT agent/check/register {'Name':'c','TTL':'1s','ServiceID':'x'} | 404 Unknown service ID
-        PUT agent/service/deregister/x | 404 Unknown service ID 'x'. Ensure that the service ID is passed, not the service name.
+        PUT agent/check/register {'Name':'serfHealth','TTL':'1s'} | 400 Invalid check: the CheckID serfHealth is reserved
+        PUT agent/check/register {'Name':'c','TTL':'1s','ServiceID':'x'} | 400 ServiceID 'x' does not exist
+        PUT agent/service/deregister/x                        | 200
+        PUT agent/service/maintenance/x?enable=1 | 404 Unknown service ID 'x'. Ensure that the service ID is passed, not the service name.
         PUT agent/service/deregister/                         | 400 Missing name
         PUT agent/check/deregister/x                          | 404 Unknown check ID
         PUT agent/check/update/x {'Status':'fine'}            | 400 Invalid check status
         PUT agent/service/maintenance/x                       | 400 Missing value for enable
-        PUT agent/maintenance?enable=true                     | 400 The node
-        PUT catalog/register {'Node':'n','Address':'h'}       | 400 One service
+        PUT agent/heartbeat {'TTL':'10ms'}                    | 400 Invalid TTL
+        PUT agent/heartbeat {'TTL':'1s','ID':'7'}             | 400 Bad node ID
+        PUT agent/heartbeat {'TTL':'1s','Meta':{'a':'b'}}     | 400 The field 'Meta'
+        PUT catalog/register {'Node':'n'}                     | 400 Must provide address
+        PUT catalog/register {'Node':'n','Address':'h','Service':{'Service':'a','Meta':{'a b':'c'}}} | 400 Invalid Meta
+        PUT catalog/register {'Node':'n','Address':'h','Check':{'Name':'c','ServiceID':'x'}} | 404 Unknown service ID
         PUT catalog/deregister {'Node':'n','Service':'x'}     | 400 The field 'Service'
         GET agent/service/x                                   | 404 Unknown service ID
         GET agent/health/service/name/x                       | 404 ServiceName

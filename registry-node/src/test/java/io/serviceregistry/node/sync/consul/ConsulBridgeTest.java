@@ -58,8 +58,7 @@ class ConsulBridgeTest {
         bridge.runRound();
         newBridge().runRound(); // the bridge of a new leader
 
-        assertThat(registry.findValues("ServiceID", "health/service/web?passing"))
-                .containsExactly("new", "old");
+        assertThat(registry.serviceIds("health/service/web?passing")).containsExactly("new", "old");
         assertThat(consul.entries).containsOnlyKeys("host/old", "registry-local-127.0.0.1/new");
         assertThat(consul.entries.toString()).doesNotContain("a.b");
         assertThat(registry.index("catalog/services")).isEqualTo(index);

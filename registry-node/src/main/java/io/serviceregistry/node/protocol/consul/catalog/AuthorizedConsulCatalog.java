@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
+import io.serviceregistry.node.api.view.AliasPermissions;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -8,10 +9,16 @@ import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The Consul catalog together with one caller's permissions. The catalog is at least as new as the view that authorized the caller. */
@@ -30,9 +37,48 @@ public record AuthorizedConsulCatalog(ConsulCatalog catalog, AuthorizedReadView 
         return readView.permissions().canDiscover(new ServiceKey(catalog.namespace(), AccessRule.ALL));
     }
 
+    /** Returns true if the caller has the verb on a service or, for a node record, on the node's name. */
     public boolean may(AccessVerb verb, ConsulInstance listing) {
         return readView.permissions()
-                .allows(RequiredPermission.of(verb, listing.key().service()));
+                .allows(
+                        listing.isNodeRecord()
+                                ? RequiredPermission.of(
+                                        verb, nodePermission(listing.node()).scope())
+                                : RequiredPermission.of(verb, listing.key().service()));
+    }
+
+    /** Returns the permission to change a Consul node. A node name is an {@linkplain AliasPermissions alias}. */
+    public RequiredPermission nodePermission(String node) {
+        return AliasPermissions.need(catalog.namespace(), node);
+    }
+
+    public boolean mayWriteNode(String node) {
+        return readView.permissions().allows(nodePermission(node));
+    }
+
+    /**
+     * Returns true if the services that the caller registers on a Consul node may describe that node. Otherwise they are guests. A name
+     * that equals the caller's own address requires no permission.
+     */
+    public boolean mayClaim(ConsulRequest call, String node) {
+        return node.equals(call.node().address()) || mayWriteNode(node);
+    }
+
+    /**
+     * Returns the record and the services of a Consul node that the caller may discover, the most trusted last. The record is also included
+     * if the caller may discover one of the services. {@code servers} are the instances of the service {@code consul}, on any node.
+     */
+    public List<ConsulInstance> discoverableOnNode(String node, List<ConsulInstance> servers) {
+        List<ConsulInstance> listings = discoverable(Stream.concat(
+                        catalog.ofNode(node),
+                        servers.stream().filter(server -> server.node().equals(node))))
+                .collect(Collectors.toCollection(ArrayList::new));
+        catalog.findStoredNode(node)
+                .map(StoredConsulNode::listing)
+                .filter(record -> !listings.isEmpty() || may(AccessVerb.DISCOVER, record))
+                .ifPresent(listings::add);
+        listings.sort(ConsulInstance.BY_TRUST);
+        return listings;
     }
 
     public Stream<ConsulInstance> discoverable(Stream<ConsulInstance> listings) {
@@ -62,9 +108,15 @@ public record AuthorizedConsulCatalog(ConsulCatalog catalog, AuthorizedReadView 
         return found.stream().findAny();
     }
 
-    /** Returns the writable instance that has this check id on a Consul node. */
+    /** Returns the writable service or node record that has this check id on a Consul node. The check of an agent is never found. */
     public Optional<ConsulInstance> findByCheck(String node, String checkId) {
-        return writable(catalog.withCheck(node, checkId)).findFirst();
+        boolean ofAgent = checkId.equals(StoredConsulNode.SERF_HEALTH)
+                && catalog.findStoredNode(node)
+                        .filter(StoredConsulNode::hasAgent)
+                        .isPresent();
+        return writable(catalog.withCheck(node, checkId))
+                .filter(listing -> !ofAgent || !listing.isNodeRecord())
+                .findFirst();
     }
 
     /**
@@ -72,7 +124,7 @@ public record AuthorizedConsulCatalog(ConsulCatalog catalog, AuthorizedReadView 
      * with the permission for the node, instances of other callers without that permission are skipped.
      */
     public Stream<ConsulInstance> requireWritableNode(ConsulRequest call, String node) {
-        boolean owner = ConsulNodeOwnership.mayClaim(call, this, node);
+        boolean owner = mayClaim(call, node);
         List<ConsulInstance> listings = catalog.ofNode(node)
                 .filter(ConsulInstance::isConsulRegistered)
                 .filter(listing -> !owner || !listing.isGuest() || may(AccessVerb.REGISTER, listing))
@@ -82,6 +134,58 @@ public record AuthorizedConsulCatalog(ConsulCatalog catalog, AuthorizedReadView 
                     403, "Permission denied: the node has a service that the caller may not register");
         }
         return listings.stream();
+    }
+
+    /**
+     * Returns the current fields of a Consul node for a write, or empty if the node does not exist. Ignores the services of other callers
+     * that lacked the permission for the node, so that they cannot influence it.
+     */
+    public Optional<ConsulInstanceData.Node> findNode(String node) {
+        return catalog.findStoredNode(node)
+                .map(StoredConsulNode::data)
+                .or(() -> trustedServices(node)
+                        .filter(listing -> !listing.isGuest() || !mayWriteNode(node))
+                        .map(listing -> listing.document().node())
+                        .filter(data -> !data.address().isEmpty())
+                        .findFirst());
+    }
+
+    /** Throws if the node has another address, and the caller lacks the permission for the node or for one of its services. */
+    public void requireMayUseAddress(ConsulRequest call, String node, String address) {
+        Optional<StoredConsulNode> defined = catalog.findStoredNode(node).filter(StoredConsulNode::isDefined);
+        if (defined.filter(stored -> stored.data().address().equals(address)).isPresent()) {
+            return;
+        }
+        boolean owner = mayClaim(call, node);
+        if ((defined.isPresent() && !mayWriteNode(node))
+                || trustedServices(node)
+                        .filter(other -> !may(AccessVerb.REGISTER, other) || (!owner && !other.isGuest()))
+                        .map(other -> other.document().node().address())
+                        .anyMatch(current -> !current.isEmpty() && !current.equals(address))) {
+            throw new ConsulApiException(
+                    403,
+                    "Permission denied: changing the address of the node " + MessageEscaper.quote(node)
+                            + " needs REGISTER on its name and on all its services");
+        }
+    }
+
+    /** Throws if a check id of the registration belongs to another service of the node, or to the node itself. */
+    public void requireUniqueChecks(ConsulRegistration registration, boolean ofNode) {
+        for (ConsulCheckDefinition check : registration.checks()) {
+            if (writable(catalog.withCheck(
+                            registration.node().name(), check.label().id()))
+                    .anyMatch(other -> other.isNodeRecord() != ofNode
+                            || !other.id().equals(registration.service().id()))) {
+                throw ConsulApiException.invalid("Invalid check: another service of this node has the CheckID "
+                        + MessageEscaper.quote(check.label().id()) + ", or the node itself has it: choose another one");
+            }
+        }
+    }
+
+    private Stream<ConsulInstance> trustedServices(String node) {
+        return catalog.ofNode(node)
+                .filter(ConsulInstance::followsNode)
+                .filter(listing -> !listing.isGuest() || may(AccessVerb.REGISTER, listing));
     }
 
     /** Filters the instances that the caller may discover or register. Used for reads of the caller's own Consul node. */

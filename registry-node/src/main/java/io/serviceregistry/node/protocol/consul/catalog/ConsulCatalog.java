@@ -1,47 +1,80 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
 import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
+import io.serviceregistry.node.protocol.consul.model.NodeHealthCheck;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /**
  * An immutable view of the namespace that the Consul API serves, indexed by Consul's names. Each version is derived incrementally from the
  * previous one.
+ *
+ * @param storedNodes the stored Consul nodes by name
+ * @param unsynced the services that do not yet reflect the state of their node; see {@link ConsulNodeSynchronizer}
  */
 public record ConsulCatalog(
-        String namespace, CatalogView view, ConsulCatalogIndexes indexes, ChangeRevisions changeRevisions) {
+        String namespace,
+        CatalogView view,
+        ConsulCatalogIndexes indexes,
+        ChangeRevisions changeRevisions,
+        TreePMap<String, StoredConsulNode> storedNodes,
+        TreePSet<InstanceKey> unsynced) {
     /**
      * Upper bounds for the revisions at which parts of the catalog last changed. The replicated state does not store them, so each node
      * tracks its own, and overestimates them if it has not seen the changes. They decide whether a blocking query waits, and are never sent
      * to clients.
      *
      * @param anyInstance the last change of any instance
-     * @param names the last change of the service names and tags
+     * @param names the last registration or removal of an instance
      * @param emptied the last time that a service or a Consul node lost its last instance
      * @param nodes the last change of any instance, per Consul node
      */
-    public record ChangeRevisions(long anyInstance, long names, long emptied, TreePMap<String, Long> nodes) {}
+    public record ChangeRevisions(long anyInstance, long names, long emptied, TreePMap<String, Long> nodes) {
+
+        private ChangeRevisions ofNode(String node, boolean nodeIsGone, boolean serviceIsGone, long revision) {
+            return new ChangeRevisions(
+                    revision,
+                    names,
+                    nodeIsGone || serviceIsGone ? revision : emptied,
+                    nodeIsGone ? nodes.minus(node) : nodes.plus(node, revision));
+        }
+    }
 
     /** Builds a catalog by indexing all instances of the namespace. */
     public static ConsulCatalog of(String namespace, CatalogView view) {
         long now = StateVersion.of(view).revision();
         ConsulCatalog catalog = new ConsulCatalog(
-                namespace, view, ConsulCatalogIndexes.EMPTY, new ChangeRevisions(now, now, now, TreePMap.empty()));
-        for (InstanceView instance : view.instances(namespace).toList()) {
-            catalog = catalog.add(instance, 1, now);
+                namespace,
+                view,
+                ConsulCatalogIndexes.EMPTY,
+                new ChangeRevisions(now, now, now, TreePMap.empty()),
+                TreePMap.empty(),
+                TreePSet.empty());
+        for (InstanceView instance : Stream.concat(
+                        view.instances(ConsulOriginFields.nodeNamespace(namespace)), view.instances(namespace))
+                .toList()) {
+            catalog = catalog.apply(null, instance, now);
         }
         return catalog;
     }
@@ -51,11 +84,10 @@ public record ConsulCatalog(
      * a client.
      */
     ConsulCatalog withChanges(List<ChangeSet> sets, CatalogView later) {
-        ConsulCatalog catalog = new ConsulCatalog(namespace, later, indexes, changeRevisions);
+        ConsulCatalog catalog = new ConsulCatalog(namespace, later, indexes, changeRevisions, storedNodes, unsynced);
         for (ChangeSet set : sets) {
             for (InstanceChange change : set.changes()) {
-                // Add the new version before removing the old one, so that names which both have never seem to change.
-                catalog = catalog.add(change.after(), 1, set.revision()).add(change.before(), -1, set.revision());
+                catalog = catalog.apply(change.before(), change.after(), set.revision());
             }
         }
         return catalog;
@@ -89,7 +121,7 @@ public record ConsulCatalog(
     }
 
     public Stream<ConsulInstance> all() {
-        return instances().map(ConsulInstance::of);
+        return instances().map(this::listing);
     }
 
     public Stream<InstanceView> instances() {
@@ -97,13 +129,42 @@ public record ConsulCatalog(
     }
 
     Stream<ConsulInstance> ofService(String service) {
-        return instancesOf(service).map(ConsulInstance::of);
+        return instancesOf(service).map(this::listing);
     }
 
     public Stream<InstanceView> instancesOf(String service) {
         return resolve(service).stream().flatMap(name -> view.instancesOf(key(name)).stream());
     }
 
+    /** Returns an instance together with its stored node. */
+    public ConsulInstance listing(InstanceView instance) {
+        ConsulInstance listing = ConsulInstance.of(instance);
+        StoredConsulNode node = listing.followsNode() ? storedNodes.get(listing.node()) : null;
+        return node == null ? listing : new ConsulInstance(instance, listing.document(), node);
+    }
+
+    public Optional<StoredConsulNode> findStoredNode(String node) {
+        return Optional.ofNullable(storedNodes.get(node));
+    }
+
+    /** Returns true if a Consul node is stored or has a service. A node that is not stored disappears with its last service. */
+    public boolean hasNode(String node) {
+        return storedNodes.containsKey(node) || !indexes.byNode().get(node).isEmpty();
+    }
+
+    /**
+     * Returns the status of each check of a Consul node and of its services, by check id, regardless of permissions. The result is empty if
+     * the node does not exist. Reads all services of the node.
+     */
+    public Map<String, CheckStatus> checkStatuses(String node) {
+        Map<String, CheckStatus> statuses = new TreeMap<>();
+        Stream.concat(findStoredNode(node).map(StoredConsulNode::listing).stream(), ofNode(node))
+                .flatMap(listing -> listing.checks().stream())
+                .forEach(check -> statuses.putIfAbsent(check.label().id(), check.status()));
+        return statuses;
+    }
+
+    /** Returns the services of a Consul node. */
     public Stream<ConsulInstance> ofNode(String node) {
         return findAll(indexes.byNode().get(node));
     }
@@ -125,29 +186,84 @@ public record ConsulCatalog(
     }
 
     private Stream<ConsulInstance> findAll(Set<InstanceKey> keys) {
-        return keys.stream().flatMap(key -> view.find(key).stream()).map(ConsulInstance::of);
+        return keys.stream().flatMap(key -> view.find(key).stream()).map(this::listing);
     }
 
-    private ConsulCatalog add(@Nullable InstanceView instance, int delta, long revision) {
-        if (instance == null || !instance.instance().key().service().namespace().equals(namespace)) {
+    /** Returns the catalog after a change of one instance. {@code before} is null if it was added, and {@code after} if it was removed. */
+    private ConsulCatalog apply(@Nullable InstanceView before, @Nullable InstanceView after, long revision) {
+        ConsulInstance removed = parse(before);
+        ConsulInstance added = parse(after);
+        // Add the new version before removing the old one, so that a service or node that has both never seems to be
+        // empty.
+        ConsulCatalog next = add(added, 1, revision).add(removed, -1, revision);
+        ConsulInstance changed = added == null ? removed : added;
+        if (changed == null) {
             return this;
         }
-        ConsulInstance listing = ConsulInstance.of(instance);
-        String name = listing.name();
-        ConsulCatalogIndexes next = indexes.add(listing, delta);
-        boolean namesChanged = next.hasService(name) != indexes.hasService(name)
-                || next.tags().get(name).size() != indexes.tags().get(name).size();
-        boolean nodeIsGone = next.byNode().get(listing.node()).isEmpty();
+        if (changed.isNodeRecord()) {
+            return next.withStoredNode(changed.node(), added == null ? null : added.storedNode(), revision);
+        }
+        boolean registered = added == null || removed == null || added.leaseId() != removed.leaseId();
+        ChangeRevisions revisions = next.changeRevisions;
         return new ConsulCatalog(
                 namespace,
                 view,
-                next,
-                new ChangeRevisions(
-                        revision,
-                        namesChanged ? revision : changeRevisions.names(),
-                        nodeIsGone || !next.hasService(name) ? revision : changeRevisions.emptied(),
-                        nodeIsGone
-                                ? changeRevisions.nodes().minus(listing.node())
-                                : changeRevisions.nodes().plus(listing.node(), revision)));
+                next.indexes,
+                registered
+                        ? new ChangeRevisions(revision, revision, revisions.emptied(), revisions.nodes())
+                        : revisions,
+                storedNodes,
+                added == null || isSynced(added, storedNodes.get(added.node()))
+                        ? unsynced.minus(changed.key())
+                        : unsynced.plus(changed.key()));
+    }
+
+    /** Returns the service or node record, or null if the instance is neither. */
+    private @Nullable ConsulInstance parse(@Nullable InstanceView instance) {
+        if (instance == null) {
+            return null;
+        }
+        if (ConsulOriginFields.isNodeRecord(instance.instance().spec(), namespace)) {
+            return StoredConsulNode.of(instance).listing();
+        }
+        return instance.instance().key().service().namespace().equals(namespace) ? ConsulInstance.of(instance) : null;
+    }
+
+    private ConsulCatalog withStoredNode(String name, @Nullable StoredConsulNode node, long revision) {
+        StoredConsulNode previous = storedNodes.get(name);
+        TreePSet<InstanceKey> pending = unsynced;
+        if (previous == null || node == null || !previous.state().equals(node.state())) {
+            // The view may be ahead of this change. An instance that differs there is checked again at its own change.
+            for (ConsulInstance service : ofNode(name).toList()) {
+                pending = isSynced(service, node) ? pending.minus(service.key()) : pending.plus(service.key());
+            }
+        }
+        boolean gone = node == null && indexes.byNode().get(name).isEmpty();
+        return new ConsulCatalog(
+                namespace,
+                view,
+                indexes,
+                changeRevisions.ofNode(name, gone, false, revision),
+                node == null ? storedNodes.minus(name) : storedNodes.plus(name, node),
+                pending);
+    }
+
+    private static boolean isSynced(ConsulInstance service, @Nullable StoredConsulNode node) {
+        return !service.followsNode()
+                || (Objects.equals(service.document().node().synced(), node == null ? null : node.state())
+                        && NodeHealthCheck.isApplied(service));
+    }
+
+    private ConsulCatalog add(@Nullable ConsulInstance listing, int delta, long revision) {
+        if (listing == null) {
+            return this;
+        }
+        ConsulCatalogIndexes next = indexes.add(listing, delta);
+        String node = listing.node();
+        boolean nodeIsGone = next.byNode().get(node).isEmpty() && !storedNodes.containsKey(node);
+        ChangeRevisions revisions = listing.isNodeRecord()
+                ? changeRevisions
+                : changeRevisions.ofNode(node, nodeIsGone, !next.hasService(listing.name()), revision);
+        return new ConsulCatalog(namespace, view, next, revisions, storedNodes, unsynced);
     }
 }

@@ -15,7 +15,7 @@ import java.util.Set;
  * @param byLowerCaseName service names by their lower-case form
  * @param tags tags by service
  * @param fineWeights the weights that are not multiples of 100, by service
- * @param withTimers the instances with a check that {@link TtlCheckTimers} expire, all under the empty key
+ * @param withTimers the instances with a check that {@link TtlCheckTimers} expire, by the name of its {@link TtlCheckTimers.Group}
  */
 public record ConsulCatalogIndexes(
         CountingMultimap<InstanceKey> byNode,
@@ -38,8 +38,8 @@ public record ConsulCatalogIndexes(
         return node.length() + ":" + node + id;
     }
 
-    Set<InstanceKey> instancesWithTimers() {
-        return withTimers.get("");
+    Set<InstanceKey> instancesWithTimers(TtlCheckTimers.Group group) {
+        return withTimers.get(group.name());
     }
 
     boolean hasService(String service) {
@@ -49,8 +49,15 @@ public record ConsulCatalogIndexes(
     /** Returns a copy with the instance added if {@code delta} is 1, or removed if it is -1. */
     ConsulCatalogIndexes add(ConsulInstance listing, int delta) {
         CountingMultimap<InstanceKey> checks = byCheck;
+        CountingMultimap<InstanceKey> timed = withTimers;
         for (ConsulInstanceData.CheckLabel label : listing.document().checks()) {
             checks = checks.add(nodeScopedKey(listing.node(), label.id()), listing.key(), delta);
+            if (label.hasTimer()) {
+                timed = timed.add(TtlCheckTimers.Group.of(label).name(), listing.key(), delta);
+            }
+        }
+        if (listing.isNodeRecord()) {
+            return new ConsulCatalogIndexes(byNode, byId, checks, byLowerCaseName, tags, fineWeights, timed);
         }
         CountingMultimap<String> tagged = tags;
         for (String tag : listing.document().service().tags()) {
@@ -64,8 +71,6 @@ public record ConsulCatalogIndexes(
                 byLowerCaseName.add(listing.name().toLowerCase(Locale.ROOT), listing.name(), delta),
                 tagged,
                 ConsulWeights.isFractional(weight) ? fineWeights.add(listing.name(), weight, delta) : fineWeights,
-                listing.document().checks().stream().anyMatch(ConsulInstanceData.CheckLabel::hasTimer)
-                        ? withTimers.add("", listing.key(), delta)
-                        : withTimers);
+                timed);
     }
 }

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
@@ -18,14 +19,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Expires the Consul TTL checks that are not backed by their instance's lease. An instance has one lease of at most a day, but a Consul
+ * Expires the Consul TTL checks that are not backed by their instance's lease. An instance has one lease of a second to a day, but a Consul
  * service may have several TTL checks of any length.
  *
  * <p>Each heartbeat of such a check increments a counter in the instance's {@link ConsulInstanceData}. Every node that serves the Consul API measures
  * how long the counter has been unchanged, and marks the check critical on condition that the instance is unchanged. So a lagging or
  * restarted node expires a check late, never early. Confined to the catalog's thread.
  */
-public final class TtlCheckTimers {
+final class TtlCheckTimers {
     /**
      * After a leader election, a TTL check gets a grace period of its TTL, up to this limit, so that its client can reach the new leader.
      */
@@ -34,9 +35,22 @@ public final class TtlCheckTimers {
     /** Maximum number of concurrent writes that expire checks. Further checks are expired at the next tick. */
     private static final int MAX_CONCURRENT_WRITES = 256;
 
+    /** The checks that one set of timers expires. */
+    enum Group {
+        /** Checks with a TTL below a second. They are rare, and are examined at every change and at their exact deadline. */
+        SHORT,
+        /** All other checks, which are examined periodically. */
+        LONG;
+
+        static Group of(ConsulInstanceData.CheckLabel label) {
+            return label.ttlMillis() < InstanceValidator.MIN_TTL_MILLIS ? SHORT : LONG;
+        }
+    }
+
     /** The time at which this node first saw the current heartbeat count of each TTL check of an instance. */
     private record InstanceTimers(ConsulInstance listing, Map<ConsulInstanceData.CheckLabel, Long> sinceNanos) {}
 
+    private final Group group;
     private final RegistrationOperations registrations;
     private final ConsensusView consensus;
     private final Clock clock;
@@ -44,8 +58,10 @@ public final class TtlCheckTimers {
     private final Semaphore writes = new Semaphore(MAX_CONCURRENT_WRITES);
     private long term = -1;
     private long leaderSinceNanos;
+    private long lastTickNanos;
 
-    public TtlCheckTimers(RegistrationOperations registrations, ConsensusView consensus, Clock clock) {
+    TtlCheckTimers(Group group, RegistrationOperations registrations, ConsensusView consensus, Clock clock) {
+        this.group = group;
         this.registrations = registrations;
         this.consensus = consensus;
         this.clock = clock;
@@ -53,15 +69,27 @@ public final class TtlCheckTimers {
 
     void tick(ConsulCatalog catalog) {
         long nowNanos = clock.monotonicNanos();
+        lastTickNanos = nowNanos;
         if (consensus.leaderId().isEmpty() || consensus.term() != term) {
             term = consensus.term();
             leaderSinceNanos = nowNanos;
         }
-        Set<InstanceKey> keys = catalog.indexes().instancesWithTimers();
+        Set<InstanceKey> keys = catalog.indexes().instancesWithTimers(group);
         timers.keySet().retainAll(keys);
         for (InstanceKey key : keys) {
             catalog.view().find(key).ifPresent(view -> expireOverdue(track(view, nowNanos), nowNanos));
         }
+    }
+
+    /** Returns the time until the next check that is not yet overdue expires, or {@code maxNanos} if that is earlier. */
+    long nanosToNextExpiry(long maxNanos) {
+        long nowNanos = clock.monotonicNanos();
+        return timers.values().stream()
+                .flatMap(instance -> instance.sinceNanos().entrySet().stream())
+                .filter(timer -> !isOverdue(timer.getKey().ttlMillis(), timer.getValue(), lastTickNanos))
+                .mapToLong(timer -> Math.max(timer.getValue() - nowNanos, leaderSinceNanos - nowNanos)
+                        + TimeUnit.MILLISECONDS.toNanos(timer.getKey().ttlMillis() + 1))
+                .reduce(maxNanos, Math::min);
     }
 
     private InstanceTimers track(InstanceView view, long nowNanos) {
@@ -76,7 +104,7 @@ public final class TtlCheckTimers {
                 known != null && known.listing().leaseId() == listing.leaseId() ? known.sinceNanos() : Map.of();
         InstanceTimers current = new InstanceTimers(listing, new HashMap<>());
         listing.document().checks().stream()
-                .filter(ConsulInstanceData.CheckLabel::hasTimer)
+                .filter(label -> label.hasTimer() && Group.of(label) == group)
                 .forEach(label -> current.sinceNanos().put(label, before.getOrDefault(label, nowNanos)));
         timers.put(listing.key(), current);
         return current;

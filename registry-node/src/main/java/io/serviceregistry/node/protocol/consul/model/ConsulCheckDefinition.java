@@ -34,7 +34,7 @@ public record ConsulCheckDefinition(
     private static final long MIN_REMOVE_AFTER_MILLIS = 60_000;
 
     /** The registry's maximum removal delay, one week. */
-    private static final long MAX_REMOVE_AFTER_MILLIS = 604_800_000;
+    static final long MAX_REMOVE_AFTER_MILLIS = 604_800_000;
 
     private static final int MAX_OUTPUT_BYTES = 1_024;
 
@@ -93,12 +93,12 @@ public record ConsulCheckDefinition(
     /** Parses a check of {@code catalog/register}, which only records a status and is never run. */
     public static ConsulCheckDefinition passive(ConsulJsonObject check) {
         String id = check.text("CheckID", check.text("Name"));
-        if (id.isEmpty() || check.text("ServiceID").isEmpty()) {
-            throw ConsulApiException.invalid(
-                    "Invalid check: CheckID and ServiceID are expected; node checks are not supported");
+        if (id.isEmpty()) {
+            throw ConsulApiException.invalid("Invalid check: set CheckID or Name");
         }
         return passive(
-                new ConsulInstanceData.CheckLabel(id, check.text("Name"), check.text("Notes"), "", true),
+                new ConsulInstanceData.CheckLabel(
+                        id, check.text("Name"), check.text("Notes"), "", true, 0, 0, check.json("Definition")),
                 status(check.text("Status", "critical")),
                 check.output());
     }
@@ -148,6 +148,11 @@ public record ConsulCheckDefinition(
                 .map(old -> new ConsulCheckDefinition(
                         label, old.status, old.output, probe, target, ttlMillis, removeAfterMillis))
                 .orElse(this);
+    }
+
+    /** Returns this check without {@code DeregisterCriticalServiceAfter}, which Consul ignores for the checks of a node. */
+    public ConsulCheckDefinition withoutRemoval() {
+        return new ConsulCheckDefinition(label, status, output, probe, target, ttlMillis, 0);
     }
 
     HealthCheck toCheck(String name, String endpoint) {

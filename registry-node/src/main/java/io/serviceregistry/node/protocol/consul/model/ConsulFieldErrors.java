@@ -18,7 +18,7 @@ public final class ConsulFieldErrors {
     /**
      * Returns the Consul error for an invalid registration.
      *
-     * @param nameField the field of the request that contains the service name
+     * @param nameField the field of the request that contains the service name, or {@code Node} if the registration stores a node
      */
     public static ConsulApiException of(FieldValidationException invalid, ConsulRegistration given, String nameField) {
         String path = invalid.field().replaceFirst("^instance\\.", "");
@@ -48,11 +48,16 @@ public final class ConsulFieldErrors {
                         given.name(),
                         "at most 255 characters, where each one other than A-Z a-z 0-9 . _ - counts as 7");
             case "key.instance_id" ->
-                new FieldValidationException(
-                        "ID",
-                        given.service().id(),
-                        "at most 254 bytes together with the node name, where a space, percent sign or non-ASCII"
-                                + " byte counts as 3; the default ID is the service name");
+                nameField.equals("Node")
+                        ? new FieldValidationException(
+                                nameField,
+                                given.node().name(),
+                                "at most 250 bytes, where a space, slash, percent sign or non-ASCII byte counts as 3")
+                        : new FieldValidationException(
+                                "ID",
+                                given.service().id(),
+                                "at most 254 bytes together with the node name, where a space, percent sign or non-ASCII"
+                                        + " byte counts as 3; the default ID is the service name");
             case "endpoints[0].uri" ->
                 new FieldValidationException(
                         "Address",

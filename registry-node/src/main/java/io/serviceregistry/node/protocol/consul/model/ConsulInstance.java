@@ -17,19 +17,40 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** A registry instance as the Consul API presents it, regardless of the protocol through which it was registered. */
-public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
+/**
+ * A registry instance as the Consul API presents it, regardless of the protocol through which it was registered.
+ *
+ * @param storedNode the instance's Consul node, or null if the node is not stored or the instance does not {@linkplain #followsNode follow} it
+ */
+public record ConsulInstance(
+        InstanceView view,
+        ConsulInstanceData document,
+        @Nullable StoredConsulNode storedNode) {
+
+    /** Orders instances by how far they are trusted to describe their Consul node, the most trusted last. */
+    public static final Comparator<ConsulInstance> BY_TRUST = Comparator.comparing(ConsulInstance::isConsulRegistered)
+            .thenComparing(listing -> !listing.isGuest())
+            .thenComparing(listing ->
+                    listing.isNodeRecord() == (listing.storedNode != null && listing.storedNode.isDefined()));
+
     public static final String SERVICE_MAINTENANCE = "_service_maintenance:";
     public static final String NODE_MAINTENANCE = "_node_maintenance";
     public static final String MAINTENANCE = "maintenance";
     public static final String TTL_EXPIRED = "TTL expired";
 
-    /** A health check with its current status and output. */
-    public record CheckState(ConsulInstanceData.CheckLabel label, CheckStatus status, String output) {}
+    /** A health check with its current status and output. {@code ofNode} is true if it belongs to the node and not to a service. */
+    public record CheckState(ConsulInstanceData.CheckLabel label, CheckStatus status, String output, boolean ofNode) {
 
+        CheckState(ConsulInstanceData.CheckLabel label, CheckStatus status, String output) {
+            this(label, status, output, false);
+        }
+    }
+
+    /** Returns an instance without its stored node. */
     public static ConsulInstance of(InstanceView view) {
-        return new ConsulInstance(view, ConsulInstanceData.of(view.instance().spec()));
+        return new ConsulInstance(view, ConsulInstanceData.of(view.instance().spec()), null);
     }
 
     public InstanceSpec spec() {
@@ -63,6 +84,23 @@ public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
 
     public boolean isGuest() {
         return document.node().guest();
+    }
+
+    /** Returns true if the state of the Consul node applies to this instance. It does not if another protocol or the bridge manages it. */
+    public boolean followsNode() {
+        return isConsulRegistered() && !document.copied();
+    }
+
+    /** Returns true if this instance is not a service, but stores its node. */
+    public boolean isNodeRecord() {
+        return storedNode != null && storedNode.record().key().equals(key());
+    }
+
+    /** Returns the fields of the Consul node. The address is always the one on which the instance's endpoint is based. */
+    public ConsulInstanceData.Node nodeData() {
+        return storedNode != null && storedNode.isDefined()
+                ? storedNode.data().withAddress(document.node().address())
+                : document.node();
     }
 
     /** Throws if the bridge copied this instance from Consul, because the bridge would revert any change. */
@@ -114,31 +152,42 @@ public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
                 .findAny();
     }
 
-    /**
-     * Returns the checks to present to Consul clients. There is at least one, as fabio requires, and their worst status matches the
-     * instance's status in the other protocols.
-     */
+    /** Returns the checks of the node and then those of the service. Their worst status matches the status in the other protocols. */
     public List<CheckState> checks() {
+        List<CheckState> checks = new ArrayList<>(storedNode == null ? List.of() : storedNode.checks());
+        if (isNodeRecord()) {
+            return checks;
+        }
+        if (!document.copied() && !document.node().external() && !hasCheck(checks, StoredConsulNode.SERF_HEALTH)) {
+            checks.add(0, StoredConsulNode.ALIVE);
+        }
+        String reason = maintenance().ofNode();
+        if (!reason.isEmpty() && !hasCheck(checks, NODE_MAINTENANCE)) {
+            // Clients apply a node check to all services of the node, so a registrant without the permission for the
+            // node gets a service check instead.
+            checks.add(
+                    isGuest()
+                            ? maintenanceCheck(NODE_MAINTENANCE + ':' + id(), "Node Maintenance Mode", reason, false)
+                            : nodeMaintenanceCheck(reason));
+        }
+        checks.addAll(serviceChecks());
+        return checks;
+    }
+
+    /** Returns the checks of the service. An instance of another protocol has at least one, without which fabio would not route to it. */
+    List<CheckState> serviceChecks() {
         List<CheckState> checks = new ArrayList<>();
         for (ConsulInstanceData.CheckLabel label : document.checks()) {
             findCheck(label).ifPresent(check -> checks.add(checkState(label, check)));
         }
         CheckState overall = overallCheck(checks.isEmpty() ? "service:" + id() : "service:" + id() + ":status");
-        if (checks.isEmpty() || overall.status().compareTo(worst(checks)) > 0) {
+        if (!isConsulRegistered() || overall.status().compareTo(worst(checks)) > 0) {
             checks.add(overall);
         }
         StatusOverride override = view.override();
         String reason = override == null ? maintenance().ofService() : override.reason();
         if (override != null || !reason.isEmpty()) {
-            checks.add(maintenanceCheck(SERVICE_MAINTENANCE + id(), "Service Maintenance Mode", reason));
-        }
-        if (!maintenance().ofNode().isEmpty()) {
-            // Clients apply a node check to all services of the node, so a registrant without the permission for the
-            // node gets a service check instead.
-            checks.add(maintenanceCheck(
-                    isGuest() ? NODE_MAINTENANCE + ':' + id() : NODE_MAINTENANCE,
-                    "Node Maintenance Mode",
-                    maintenance().ofNode()));
+            checks.add(maintenanceCheck(SERVICE_MAINTENANCE + id(), "Service Maintenance Mode", reason, false));
         }
         return checks;
     }
@@ -191,10 +240,11 @@ public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
         if (spec().status() != DeclaredInstanceStatus.UP && !isMaintenance(spec().status())) {
             return new CheckState(label, CheckStatus.CRITICAL, statusName(spec().status()));
         }
-        return spec().checks().stream()
-                .max(Comparator.comparing(HealthCheck::status))
-                .map(check -> checkState(label, check))
-                .orElse(new CheckState(label, CheckStatus.PASSING, ""));
+        return (followsNode() ? NodeHealthCheck.ownChecks(spec()) : spec().checks())
+                .stream()
+                        .max(Comparator.comparing(HealthCheck::status))
+                        .map(check -> checkState(label, check))
+                        .orElse(new CheckState(label, CheckStatus.PASSING, ""));
     }
 
     private boolean isExpired() {
@@ -209,9 +259,20 @@ public record ConsulInstance(InstanceView view, ConsulInstanceData document) {
         return new CheckState(label, CheckStatus.CRITICAL, TTL_EXPIRED);
     }
 
-    private static CheckState maintenanceCheck(String id, String name, String reason) {
+    static CheckState nodeMaintenanceCheck(String reason) {
+        return maintenanceCheck(NODE_MAINTENANCE, "Node Maintenance Mode", reason, true);
+    }
+
+    private static CheckState maintenanceCheck(String id, String name, String reason, boolean ofNode) {
         return new CheckState(
-                new ConsulInstanceData.CheckLabel(id, name, reason, MAINTENANCE, false), CheckStatus.CRITICAL, "");
+                new ConsulInstanceData.CheckLabel(id, name, reason, MAINTENANCE, false),
+                CheckStatus.CRITICAL,
+                "",
+                ofNode);
+    }
+
+    private static boolean hasCheck(List<CheckState> checks, String id) {
+        return checks.stream().anyMatch(check -> check.label().id().equals(id));
     }
 
     private static CheckStatus worst(List<CheckState> checks) {

@@ -1,21 +1,25 @@
 package io.serviceregistry.node.protocol.consul.model;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
 import io.serviceregistry.node.config.value.HostPort;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
-import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeOwnership;
-import io.serviceregistry.node.protocol.consul.catalog.TtlCheckTimers;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Consul-specific fields of an instance. They are stored as JSON in the instance's {@link ProtocolSpecificData}, so the component names are a storage
@@ -44,21 +48,95 @@ public record ConsulInstanceData(
     /**
      * A Consul node: a host of services, within which service ids are unique.
      *
-     * @param guest true if the registrant lacked the permission for the node's name; see {@link ConsulNodeOwnership}
+     * @param guest true if the registrant of the service lacked the permission for the node's name
+     * @param external true if the service or node was registered through {@code catalog/register}, and not through an agent endpoint
+     * @param id the node's UUID, or empty if none was given
+     * @param synced the state of the {@link StoredConsulNode} that was last applied to the service, or null if the node is not stored
      */
     public record Node(
             String name,
             String address,
             Map<String, String> meta,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean guest) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean guest,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean external,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String id,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> taggedAddresses,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            SyncedState synced) {
+
+        private static final Pattern ID = Pattern.compile("|\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+        public Node {
+            id = Objects.requireNonNullElse(id, ""); // null if absent in the stored JSON
+            taggedAddresses = Objects.requireNonNullElse(taggedAddresses, Map.of());
+        }
+
         public Node(String name, String address, Map<String, String> meta) {
-            this(name, address, meta, false);
+            this(name, address, meta, false, false, "", Map.of(), null);
+        }
+
+        /** Parses the fields of a node. {@code metaField} is the name of the field that contains its metadata. */
+        public static Node read(String name, ConsulJsonObject body, String metaField) {
+            if (!ID.matcher(body.text("ID")).matches()) {
+                throw ConsulApiException.invalid(
+                        "Bad node ID: " + MessageEscaper.quote(body.text("ID")) + " (expected: a UUID)");
+            }
+            return new Node(
+                    name,
+                    ConsulRegistration.host("node", body.text("Address")),
+                    body.map(metaField, ConsulJsonObject::text),
+                    false,
+                    false,
+                    body.text("ID"),
+                    body.map("TaggedAddresses", ConsulJsonObject::text),
+                    null);
         }
 
         public Node asGuest(boolean isGuest) {
-            return new Node(name, address, meta, isGuest);
+            return new Node(name, address, meta, isGuest, external, id, taggedAddresses, synced);
+        }
+
+        public Node asExternal(boolean isExternal) {
+            return new Node(name, address, meta, guest, isExternal, id, taggedAddresses, synced);
+        }
+
+        public Node withAddress(String other) {
+            return new Node(name, other, meta, guest, external, id, taggedAddresses, synced);
+        }
+
+        public Node withMeta(Map<String, String> other) {
+            return new Node(name, address, other, guest, external, id, taggedAddresses, synced);
+        }
+
+        public Node withSynced(@Nullable SyncedState other) {
+            return new Node(name, address, meta, guest, external, id, taggedAddresses, other);
+        }
+
+        /** Returns this node with the fields that a heartbeat contains replaced. */
+        public Node updatedBy(ConsulJsonObject heartbeat) {
+            Node given = read(name, heartbeat, "NodeMeta");
+            return new Node(
+                    name,
+                    given.address.isEmpty() ? address : given.address,
+                    heartbeat.isPresent("NodeMeta") ? given.meta : meta,
+                    false,
+                    false,
+                    given.id.isEmpty() ? id : given.id,
+                    heartbeat.isPresent("TaggedAddresses") ? given.taggedAddresses : taggedAddresses,
+                    null);
         }
     }
+
+    /**
+     * The state of a stored Consul node, as one of its services records it.
+     *
+     * @param digest identifies the node's fields and check results. A new digest changes the service, and so wakes its blocking queries
+     * @param status the worst status of the node's checks
+     * @param cause the id of the check that has this status
+     * @param agentFailed true if the node's agent has stopped sending heartbeats
+     */
+    public record SyncedState(String digest, CheckStatus status, String cause, boolean agentFailed) {}
 
     /** A Consul service exactly as it was registered: {@code address} may be empty, and {@code tags} keep their order and spaces. */
     public record Service(
@@ -81,9 +159,10 @@ public record ConsulInstanceData(
      * The Consul-specific attributes of a health check.
      *
      * @param type {@code ttl}, {@code http}, {@code tcp} or {@code grpc}; empty for a check that only records a status
-     * @param added true if the check was registered separately from its service, and so survives re-registration
-     * @param ttlMillis the TTL if the check is expired by {@link TtlCheckTimers} and not by the instance's lease; otherwise 0
+     * @param added true if the check was registered separately from its service
+     * @param ttlMillis the TTL if the check is expired by {@code TtlCheckTimers} and not by the instance's lease; otherwise 0
      * @param beats the number of heartbeats of a check that has such a timer
+     * @param definition the {@code Definition} that {@code catalog/register} gave, as JSON, or empty
      */
     public record CheckLabel(
             String id,
@@ -92,11 +171,17 @@ public record ConsulInstanceData(
             String type,
             boolean added,
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) long ttlMillis,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long beats) {
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long beats,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String definition) {
+
         public static final String TTL = "ttl";
 
+        public CheckLabel {
+            definition = Objects.requireNonNullElse(definition, ""); // null if absent in the stored JSON
+        }
+
         public CheckLabel(String id, String name, String notes, String type, boolean added) {
-            this(id, name, notes, type, added, 0, 0);
+            this(id, name, notes, type, added, 0, 0, "");
         }
 
         public boolean hasTimer() {
@@ -104,7 +189,7 @@ public record ConsulInstanceData(
         }
 
         CheckLabel withTimer(long otherTtlMillis, long otherBeats) {
-            return new CheckLabel(id, name, notes, type, added, otherTtlMillis, otherBeats);
+            return new CheckLabel(id, name, notes, type, added, otherTtlMillis, otherBeats, definition);
         }
 
         /** Returns the name of this check in the registry, whose check names allow fewer characters than Consul's check ids. */
@@ -115,7 +200,7 @@ public record ConsulInstanceData(
 
     /** The reasons for the maintenance mode of a service and of its Consul node. An empty reason means not in maintenance. */
     public record Maintenance(String ofService, String ofNode) {
-        static final Maintenance NONE = new Maintenance("", "");
+        public static final Maintenance NONE = new Maintenance("", "");
 
         public DeclaredInstanceStatus status() {
             return equals(NONE) ? DeclaredInstanceStatus.UP : DeclaredInstanceStatus.OUT_OF_SERVICE;
@@ -168,6 +253,19 @@ public record ConsulInstanceData(
 
     public ConsulInstanceData with(Maintenance other) {
         return new ConsulInstanceData(node, service, checks, other, copied, extraMeta);
+    }
+
+    /**
+     * Returns a copy on another node. The node's metadata is omitted if the document would be too large and the node is stored, because
+     * reads then take the metadata from there.
+     */
+    public ConsulInstanceData withNode(Node other) {
+        ConsulInstanceData moved = new ConsulInstanceData(other, service, checks, maintenance, copied, extraMeta);
+        return other.synced() == null
+                        || other.meta().isEmpty()
+                        || moved.toOrigin().document().getBytes(UTF_8).length <= ProtocolSpecificData.MAX_DOCUMENT_BYTES
+                ? moved
+                : withNode(other.withMeta(Map.of()));
     }
 
     /** Returns the host at which clients reach the service. */

@@ -64,13 +64,23 @@ public final class ConsulJsonObject {
     }
 
     /** Returns a duration field in milliseconds, or 0 if it is absent. As in Go, a bare number means nanoseconds. */
-    long millis(String name) {
+    public long millis(String name) {
         JsonNode value = value(name);
         return GoDurationParser.millis(name, value.isIntegralNumber() ? value.asText() + "ns" : text(name, "0"));
     }
 
     public ConsulJsonObject object(String name) {
         return new ConsulJsonObject(name, value(name));
+    }
+
+    /** Returns an object field as JSON text, or an empty string if it has only empty values. */
+    String json(String name) {
+        return has(name)
+                ? wellFormed(
+                        name,
+                        expect(name, value(name), JsonNode::isObject, "an object")
+                                .toString())
+                : "";
     }
 
     List<String> texts(String name) {

@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.consul.model;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.api.validation.InstanceValidator;
 import io.serviceregistry.node.config.value.HostPort;
@@ -189,11 +190,26 @@ public record ConsulRegistration(
         return service.host(node);
     }
 
-    InstanceKey key(String namespace) {
+    public InstanceKey key(String namespace) {
         return InstanceKey.of(
                 namespace,
                 ConsulServiceNames.toRegistry(name),
                 percentEncode(node.name()).replace("/", "%2F") + '/' + percentEncode(service.id()));
+    }
+
+    /**
+     * Converts this registration to a registry instance, or throws a {@link ConsulApiException} if the instance is invalid.
+     *
+     * @param nameField the field of the request that contains the service name
+     */
+    public InstanceSpec.Builder toValidDraft(String namespace, String nameField) {
+        InstanceSpec.Builder draft = toDraft(namespace, false);
+        try {
+            var unused = InstanceValidator.spec("instance", draft);
+            return draft;
+        } catch (FieldValidationException e) {
+            throw ConsulFieldErrors.of(e, this, nameField);
+        }
     }
 
     /**
@@ -204,7 +220,8 @@ public record ConsulRegistration(
         Map<String, String> extraMeta = extraMeta();
         SortedMap<String, String> metadata = new TreeMap<>(meta);
         metadata.keySet().removeAll(extraMeta.keySet());
-        ConsulInstanceData document = new ConsulInstanceData(node, service, labels(), maintenance, copied, extraMeta);
+        ConsulInstanceData document =
+                new ConsulInstanceData(node, service, labels(), maintenance, copied, extraMeta).withNode(node);
         if (document.checks().stream()
                         .map(ConsulInstanceData.CheckLabel::id)
                         .distinct()
@@ -230,13 +247,13 @@ public record ConsulRegistration(
                 .tags(InstanceSanitizer.tags(service.tags().stream()))
                 .zone(InstanceSanitizer.zone(zone))
                 .weight(ConsulWeights.toRegistry(service.passing()))
-                .status(maintenance.status())
-                .checks(named)
+                .status(NodeHealthCheck.status(document, named, maintenance.status()))
+                .checks(NodeHealthCheck.addTo(named, document))
                 .origin(document.toOrigin());
         // An expired instance is removed only if its check sets DeregisterCriticalServiceAfter, because Spring Cloud
         // Consul 5 never re-registers.
         findLeaseCheck()
-                .ifPresent(ttl -> spec.ttlMillis(Math.max(InstanceValidator.MIN_TTL_MILLIS, ttl.ttlMillis()))
+                .ifPresent(ttl -> spec.ttlMillis(ttl.ttlMillis())
                         .removeAfterMillis(
                                 ttl.removeAfterMillis() == 0 ? InstanceSpec.NEVER_REMOVE : ttl.removeAfterMillis()));
         return spec;
@@ -273,10 +290,11 @@ public record ConsulRegistration(
                 .orElse(scheme + at);
     }
 
-    /** Returns the check that becomes the instance's lease: the first TTL check whose TTL does not exceed the maximum lease TTL. */
+    /** Returns the check that becomes the instance's lease: the first TTL check whose TTL is in the range of lease TTLs. */
     private Optional<ConsulCheckDefinition> findLeaseCheck() {
         return checks.stream()
-                .filter(check -> check.ttlMillis() != 0 && check.ttlMillis() <= InstanceValidator.MAX_TTL_MILLIS)
+                .filter(check -> check.ttlMillis() >= InstanceValidator.MIN_TTL_MILLIS
+                        && check.ttlMillis() <= InstanceValidator.MAX_TTL_MILLIS)
                 .findFirst();
     }
 

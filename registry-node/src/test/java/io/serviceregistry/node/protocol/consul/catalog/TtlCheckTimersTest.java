@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class TtlCheckTimersTest {
     private final ConsulApiFixture agent = new ConsulApiFixture();
     private final ManualClock clock = new ManualClock();
-    private final TtlCheckTimers timers =
-            new TtlCheckTimers(agent.node.useCases.registrations(), agent.node.consensus, clock);
+    private final TtlCheckTimers timers = new TtlCheckTimers(
+            TtlCheckTimers.Group.LONG, agent.node.useCases.registrations(), agent.node.consensus, clock);
 
     TtlCheckTimersTest() throws Exception {
         agent.register("'Name':'web','Checks':[{'TTL':'1h'},{'CheckID':'job','TTL':'10s','Status':'passing'}]");
@@ -45,6 +45,20 @@ class TtlCheckTimersTest {
         ConsulCatalog stale = catalog();
         agent.put("agent/check/pass/job");
         assertThat(statusAfter(11, stale)).isEqualTo(CheckStatus.PASSING);
+    }
+
+    @Test
+    void aTtlBelowOneSecondExpiresAtItsDeadline() {
+        agent.register("'Name':'fast','Check':{'TTL':'100ms','Status':'passing'}");
+        TtlCheckTimers precise = new TtlCheckTimers(
+                TtlCheckTimers.Group.SHORT, agent.node.useCases.registrations(), agent.node.consensus, clock);
+        precise.tick(catalog());
+        Duration left = Duration.ofNanos(precise.nanosToNextExpiry(Long.MAX_VALUE));
+        assertThat(left).hasMillis(101);
+        clock.advance(left);
+        precise.tick(catalog());
+        assertThat(agent.spec("fast").checks().get(0).status()).isEqualTo(CheckStatus.CRITICAL);
+        assertThat(precise.nanosToNextExpiry(7)).isEqualTo(7);
     }
 
     private CheckStatus statusAfter(int seconds, ConsulCatalog view) {

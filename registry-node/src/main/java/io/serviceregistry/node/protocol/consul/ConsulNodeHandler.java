@@ -1,0 +1,196 @@
+package io.serviceregistry.node.protocol.consul;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.auth.RequestCredentials;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
+import io.serviceregistry.node.protocol.common.ConsulOriginFields;
+import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeSynchronizer;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
+import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
+import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Writes {@linkplain StoredConsulNode stored Consul nodes}, and serves the endpoints through which an agent maintains its node.
+ *
+ * <p>A write needs the permission for the node's name. The state machine does not know that rule, so the write is authorized and audited
+ * here, and then submitted with the registry node's own credentials.
+ */
+record ConsulNodeHandler(
+        ConsulWriteRetrier retrier, RegistrationOperations registrations, ConsulNodeSynchronizer synchronizer) {
+
+    /** {@code serfHealth} comes first, because the first TTL check becomes the lease. */
+    private static final Comparator<ConsulCheckDefinition> CHECK_ORDER = Comparator.comparing(
+                    (ConsulCheckDefinition check) -> !isSerfHealth(check))
+            .thenComparing(check -> check.label().id());
+
+    /** Serves {@code agent/heartbeat}: creates or updates the node if necessary, and otherwise only renews its lease. */
+    CompletableFuture<Void> heartbeat(ConsulRequest call) {
+        ConsulJsonObject body = call.body();
+        long ttlMillis = body.millis("TTL");
+        if (ttlMillis < InstanceValidator.MIN_TTL_MILLIS || ttlMillis > InstanceValidator.MAX_TTL_MILLIS) {
+            throw ConsulApiException.invalid("Invalid TTL (expected: a duration of 1s to 24h)");
+        }
+        ConsulInstanceData.Node given = call.node().updatedBy(body);
+        body.requireAllRead();
+        return retrier.write(call, authorized -> {
+            StoredConsulNode stored =
+                    authorized.catalog().findStoredNode(given.name()).orElse(null);
+            ConsulInstanceData.Node node =
+                    stored != null && stored.isDefined() ? stored.data().updatedBy(body) : given;
+            if (stored != null && authorized.mayWriteNode(node.name()) && stored.canRenew(node, ttlMillis)) {
+                return ConditionalWrites.renew(
+                                registrations, onBehalfOf(call), stored.record().leaseId())
+                        .thenCompose(
+                                renewed -> stored.state().agentFailed() ? sync(node.name()) : completedFuture(null));
+            }
+            authorized.requireMayUseAddress(call, node.name(), node.address());
+            ConsulRegistration current = current(authorized, node).withNode(node);
+            List<ConsulCheckDefinition> checks = Stream.concat(
+                            Stream.of(StoredConsulNode.heartbeatCheck(ttlMillis)),
+                            current.checks().stream().filter(check -> !isSerfHealth(check)))
+                    .toList();
+            return write(call, authorized, current.with(checks));
+        });
+    }
+
+    /** Serves {@code agent/leave}: removes the caller's node and all of its services, including those of guests. */
+    CompletableFuture<Void> leave(ConsulRequest call) {
+        String node = call.node().name();
+        return retrier.write(call, authorized -> {
+            Stream<ConsulInstance> writable = authorized.requireWritableNode(call, node);
+            if (authorized.catalog().findStoredNode(node).isEmpty()) {
+                return deregister(call.caller(), writable.filter(ConsulInstance::followsNode));
+            }
+            return remove(
+                    call,
+                    authorized,
+                    node,
+                    () -> deregister(
+                            onBehalfOf(call), authorized.catalog().ofNode(node).filter(ConsulInstance::followsNode)));
+        });
+    }
+
+    /** Returns the registration of a stored node or, if the node is not stored, a new one. {@code absent} describes an unknown node. */
+    static ConsulRegistration current(AuthorizedConsulCatalog authorized, ConsulInstanceData.Node absent) {
+        return authorized
+                .catalog()
+                .findStoredNode(absent.name())
+                .map(stored -> ConsulRegistration.of(stored.record()))
+                .orElseGet(() -> StoredConsulNode.registration(
+                        authorized.findNode(absent.name()).orElse(absent).asExternal(absent.external())));
+    }
+
+    /** Returns a node's registration with the given checks added or replaced. */
+    static ConsulRegistration withChecks(ConsulRegistration node, List<ConsulCheckDefinition> checks) {
+        // Consul lets catalog/register report a serfHealth status for a node without an agent.
+        boolean hasAgent = node.checks().stream().anyMatch(check -> isSerfHealth(check) && check.ttlMillis() != 0);
+        if (checks.stream()
+                .anyMatch(check -> isSerfHealth(check)
+                        && (hasAgent || !check.label().type().isEmpty()))) {
+            throw ConsulApiException.invalid(
+                    "Invalid check: the CheckID serfHealth is reserved for the agent of the node");
+        }
+        return node.with(checks.stream()
+                        .map(ConsulCheckDefinition::withoutRemoval)
+                        .toList())
+                .mergeChecks(node.checks(), check -> true);
+    }
+
+    /**
+     * Stores a node unless it is unchanged, updates its services, and returns a catalog that contains the node. A node that has nothing to
+     * store is derived from its services again.
+     */
+    CompletableFuture<AuthorizedConsulCatalog> put(
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration node) {
+        String name = node.node().name();
+        Optional<StoredConsulNode> stored = authorized.catalog().findStoredNode(name);
+        boolean empty = !node.node().external()
+                && node.checks().isEmpty()
+                && node.maintenance().equals(ConsulInstanceData.Maintenance.NONE);
+        boolean unchanged = stored.map(
+                        found -> ConsulRegistration.of(found.record()).equals(sorted(node)))
+                .orElse(empty);
+        if (unchanged && authorized.mayWriteNode(name)) {
+            return completedFuture(authorized);
+        }
+        CompletableFuture<ConsulCatalog> written = empty
+                ? remove(call, authorized, name, () -> completedFuture(true))
+                        .thenCompose(done -> synchronizer.syncNode(name))
+                : write(call, authorized, node);
+        return written.thenApply(catalog -> new AuthorizedConsulCatalog(catalog, authorized.readView()));
+    }
+
+    /** Removes a node if it is stored. {@code first} runs before that, and only if the caller may remove the node. */
+    CompletableFuture<?> remove(
+            ConsulRequest call, AuthorizedConsulCatalog authorized, String node, Supplier<CompletableFuture<?>> first) {
+        Optional<StoredConsulNode> stored = authorized.catalog().findStoredNode(node);
+        if (stored.isEmpty()) {
+            return first.get();
+        }
+        return registrations.forward(
+                call.caller(),
+                "deregister the Consul node " + MessageEscaper.quote(node),
+                () -> first.get()
+                        .thenCompose(done -> deregister(
+                                onBehalfOf(call), Stream.of(stored.get().record()))),
+                authorized.nodePermission(node));
+    }
+
+    /** Applies the state of a node to its services. */
+    CompletableFuture<Void> sync(String node) {
+        return synchronizer.syncNode(node).thenRun(() -> {});
+    }
+
+    /** Returns the caller with which to write a node record. The request must have been authorized for the node. */
+    static ApiCaller onBehalfOf(ConsulRequest call) {
+        return new ApiCaller(call.caller().address(), call.caller().timeout(), RequestCredentials.INTERNAL);
+    }
+
+    private CompletableFuture<ConsulCatalog> write(
+            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulRegistration given) {
+        ConsulRegistration node = sorted(given);
+        String name = node.node().name();
+        ConsulCatalog catalog = authorized.catalog();
+        authorized.requireUniqueChecks(node, true);
+        InstanceSpec.Builder draft = node.toValidDraft(ConsulOriginFields.nodeNamespace(catalog.namespace()), "Node");
+        return registrations
+                .forward(
+                        call.caller(),
+                        "register the Consul node " + MessageEscaper.quote(name),
+                        () -> ConsulRegistrationHandler.replace(registrations, onBehalfOf(call), catalog, draft),
+                        authorized.nodePermission(name))
+                .thenCompose(done -> synchronizer.syncNode(name));
+    }
+
+    private CompletableFuture<?> deregister(ApiCaller caller, Stream<ConsulInstance> listings) {
+        return ConsulWriteRetrier.sequentially(
+                listings, listing -> registrations.deregister(caller, null, listing.key(), listing.leaseId()));
+    }
+
+    private static ConsulRegistration sorted(ConsulRegistration node) {
+        return node.with(node.checks().stream().sorted(CHECK_ORDER).toList());
+    }
+
+    private static boolean isSerfHealth(ConsulCheckDefinition check) {
+        return check.label().id().equals(StoredConsulNode.SERF_HEALTH);
+    }
+}

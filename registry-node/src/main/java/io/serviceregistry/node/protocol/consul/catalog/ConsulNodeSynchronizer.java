@@ -1,0 +1,157 @@
+package io.serviceregistry.node.protocol.consul.catalog;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.auth.RequestCredentials;
+import io.serviceregistry.node.core.catalog.HealthCheck;
+import io.serviceregistry.node.core.catalog.InstanceKey;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.command.UpdateInstance;
+import io.serviceregistry.node.protocol.common.ConditionalWrites;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
+import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
+import io.serviceregistry.node.protocol.consul.model.NodeHealthCheck;
+import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
+import io.serviceregistry.node.replication.ConsensusView;
+import io.serviceregistry.node.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Applies the state of each {@link StoredConsulNode} to its services, so that every protocol sees their address and health. Removes the
+ * services of a node that was removed after its agent had failed.
+ *
+ * <p>A request that changes a node calls {@link #syncNode}. Lease expiries, probe results and interrupted requests are handled by
+ * {@link #tick}. Both read linearizably and write conditionally, so any number of registry nodes may run them. Thread-safe and non-blocking.
+ */
+public final class ConsulNodeSynchronizer {
+
+    /** Has its own address, so that it does not share a rate limit with the bridges. */
+    private static final ApiCaller CALLER =
+            new ApiCaller("consul-nodes", ApiCaller.INTERNAL.timeout(), RequestCredentials.INTERNAL);
+
+    /** How long a follower leaves the work to the leader, on which the Consul API may be disabled. */
+    private static final long FOLLOWER_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The pause after a round that failed. */
+    private static final long RETRY_DELAY_NANOS = Duration.ofMillis(200).toNanos();
+
+    /** Maximum number of concurrent writes of one round, which must leave room in the write queue. */
+    private static final int MAX_CONCURRENT_WRITES = 256;
+
+    private final ConsulCatalogCache catalogs;
+    private final RegistrationOperations registrations;
+    private final ConsensusView consensus;
+    private final Clock clock;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private volatile long retryAtNanos;
+    private long lastSyncedNanos;
+    private boolean pending;
+
+    public ConsulNodeSynchronizer(
+            ConsulCatalogCache catalogs, RegistrationOperations registrations, ConsensusView consensus, Clock clock) {
+        this.catalogs = catalogs;
+        this.registrations = registrations;
+        this.consensus = consensus;
+        this.clock = clock;
+        this.retryAtNanos = clock.monotonicNanos();
+    }
+
+    /** Updates the services of one node, and returns a catalog that includes all writes that completed before the call. */
+    public CompletableFuture<ConsulCatalog> syncNode(String node) {
+        return ConditionalWrites.retryOnConflict(() -> read().thenCompose(catalog -> {
+            CompletableFuture<?> done = completedFuture(true);
+            for (InstanceKey key : catalog.indexes().byNode().get(node)) {
+                if (catalog.unsynced().contains(key)) {
+                    done = done.thenCompose(before -> sync(catalog, key));
+                }
+            }
+            return done.thenApply(synced -> catalog);
+        }));
+    }
+
+    /** Starts a round of updates if one is due. Must be called from one thread: at every change, and periodically while any is pending. */
+    void tick(ConsulCatalog catalog) {
+        long nowNanos = clock.monotonicNanos();
+        if (!pending) {
+            lastSyncedNanos = nowNanos;
+        }
+        pending = !catalog.unsynced().isEmpty();
+        if (pending
+                && (consensus.isLeaderReady() || nowNanos - lastSyncedNanos >= FOLLOWER_DELAY_NANOS)
+                && nowNanos - retryAtNanos >= 0
+                && running.compareAndSet(false, true)) {
+            var unused = read().thenCompose(this::syncSome).whenComplete((done, failure) -> {
+                boolean failed = failure != null && !ConditionalWrites.isConflict(failure);
+                retryAtNanos = clock.monotonicNanos() + (failed ? RETRY_DELAY_NANOS : 0);
+                running.set(false);
+            });
+        }
+    }
+
+    private CompletableFuture<ConsulCatalog> read() {
+        return catalogs.readForWrite(CALLER).thenApply(AuthorizedConsulCatalog::catalog);
+    }
+
+    private CompletableFuture<Void> syncSome(ConsulCatalog catalog) {
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        int inFlight = 0;
+        for (Iterator<InstanceKey> keys = catalog.unsynced().iterator();
+                keys.hasNext() && inFlight < MAX_CONCURRENT_WRITES; ) {
+            CompletableFuture<?> write = completedFuture(keys.next()).thenCompose(key -> sync(catalog, key));
+            writes.add(write);
+            inFlight += write.isDone() ? 0 : 1;
+        }
+        return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<?> sync(ConsulCatalog catalog, InstanceKey key) {
+        ConsulInstance service = catalog.listing(catalog.view().find(key).orElseThrow());
+        ConsulInstanceData.Node before = service.document().node();
+        if (service.storedNode() == null
+                && before.synced() != null
+                && before.synced().agentFailed()) {
+            return registrations.deregister(CALLER, null, key, service.leaseId());
+        }
+        ConsulInstanceData.Node after = StoredConsulNode.applyTo(before, service.storedNode());
+        ConsulInstanceData document = service.document().withNode(after);
+        UpdateInstance update = NodeHealthCheck.update(service, document);
+        try {
+            if (document.host().equals(service.document().host())
+                    && Objects.equals(
+                            before.meta().get("zone"), document.node().meta().get("zone"))) {
+                return registrations.update(CALLER, null, update);
+            }
+            // An update cannot change the endpoints or the zone.
+            return registrations.replace(
+                    CALLER,
+                    ConsulRegistration.of(service).withNode(after).toDraft(catalog.namespace(), false),
+                    update.expectedRevision());
+        } catch (FieldValidationException tooLarge) {
+            return syncHealthOnly(service, update);
+        }
+    }
+
+    /** Applies only the node's health to a service that is at a size limit, and so cannot record the node's state. */
+    private CompletableFuture<?> syncHealthOnly(ConsulInstance service, UpdateInstance full) {
+        UpdateInstance update = new UpdateInstance(
+                full.key(), full.leaseId(), full.expectedRevision(), full.status(), null, full.checks(), full.weight());
+        return health(update.appliedTo(service.spec())).equals(health(service.spec()))
+                ? completedFuture(true)
+                : registrations.update(CALLER, null, update);
+    }
+
+    private static List<?> health(InstanceSpec spec) {
+        return List.of(
+                spec.status(), spec.checks().stream().map(HealthCheck::status).toList());
+    }
+}
