@@ -1,8 +1,10 @@
 package io.serviceregistry.client;
 
+import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,16 @@ public final class ClientTls {
     /** Returns the file of the trusted root certificates, or empty if the JVM's trust store is used. */
     public Optional<Path> roots() {
         return Optional.ofNullable(roots);
+    }
+
+    /**
+     * Returns a context with these settings for the nodes' HTTP ports. It supports only an {@code SSLEngine} that is created with the
+     * node's host, as {@code java.net.http.HttpClient} and Netty do. The files are read once, by this call.
+     *
+     * @throws IllegalArgumentException if a file is missing or invalid
+     */
+    public SSLContext loadSslContext() {
+        return ClientTlsContexts.jdkContext(this);
     }
 
     @Override

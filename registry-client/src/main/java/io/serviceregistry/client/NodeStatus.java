@@ -27,6 +27,7 @@ import java.util.List;
  * @param tls the TLS status of the node
  * @param accessMode whether the node enforces access control
  * @param repairing true while the node restores a damaged log from the leader, during which it is not ready
+ * @param consulAddress "host:port" of the node's Consul API, or empty if it does not serve that API
  */
 public record NodeStatus(
         AnswerHeader header,
@@ -48,10 +49,57 @@ public record NodeStatus(
         int supportedFeatureLevel,
         TlsStatus tls,
         AccessMode accessMode,
-        boolean repairing) {
+        boolean repairing,
+        String consulAddress) {
 
     public NodeStatus {
         heldServices = List.copyOf(heldServices);
+    }
+
+    /** Creates the status of a node that does not serve the Consul API. */
+    public NodeStatus(
+            AnswerHeader header,
+            String version,
+            boolean ready,
+            String notReadyReason,
+            long term,
+            long commitIndex,
+            String stateDigest,
+            long instances,
+            long leases,
+            long services,
+            List<String> heldServices,
+            Duration uptime,
+            long snapshotIndex,
+            Duration diskSlow,
+            StateAgreement agreement,
+            int featureLevel,
+            int supportedFeatureLevel,
+            TlsStatus tls,
+            AccessMode accessMode,
+            boolean repairing) {
+        this(
+                header,
+                version,
+                ready,
+                notReadyReason,
+                term,
+                commitIndex,
+                stateDigest,
+                instances,
+                leases,
+                services,
+                heldServices,
+                uptime,
+                snapshotIndex,
+                diskSlow,
+                agreement,
+                featureLevel,
+                supportedFeatureLevel,
+                tls,
+                accessMode,
+                repairing,
+                "");
     }
 
     /** Creates the status of a node that is not repairing its log. */

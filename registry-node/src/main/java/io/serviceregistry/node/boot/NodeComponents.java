@@ -178,6 +178,7 @@ final class NodeComponents {
         state.feed().subscribe(checks, threads.checks());
         this.self = new NodeStatusProvider(
                 NodeVersion.CURRENT,
+                config.consul().findAddress(config.self()).map(Object::toString).orElse(""),
                 hooks.supportedLevel(),
                 raft.consensus(),
                 new StorageStatus(raft, diskMonitor),

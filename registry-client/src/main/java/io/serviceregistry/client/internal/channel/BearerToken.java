@@ -11,8 +11,10 @@ import io.grpc.MethodDescriptor;
 import io.grpc.SecurityLevel;
 import io.grpc.Status;
 import io.serviceregistry.client.internal.tls.TlsFailure;
+import io.serviceregistry.internal.TokenExtractor;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,7 +58,7 @@ public final class BearerToken {
     private void apply(CallCredentials.MetadataApplier call) {
         Optional<String> token;
         try {
-            token = TokenExtractor.findIn(source.get());
+            token = TokenExtractor.findIn(Objects.requireNonNullElse(source.get(), ""));
         } catch (RuntimeException e) {
             // Omit the exception's message, which may contain the token.
             call.fail(Status.UNAUTHENTICATED.withDescription(

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.channel;
 
 import io.serviceregistry.client.internal.tls.CredentialFile;
+import io.serviceregistry.internal.TokenExtractor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -168,7 +168,8 @@ public final class ClientResponseMapper {
                 level(response.getSupportedFeatureLevel()),
                 response.hasTls() ? tls(response.getTls()) : TlsStatus.OFF,
                 ClientAccessMapper.mode(response.getAccessMode()),
-                response.getRepairing());
+                response.getRepairing(),
+                response.getConsulAddress());
     }
 
     private static TlsStatus tls(io.serviceregistry.proto.v1.TlsStatus tls) {

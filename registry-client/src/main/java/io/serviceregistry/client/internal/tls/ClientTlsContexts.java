@@ -16,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +63,21 @@ public final class ClientTlsContexts {
     /** Returns the context for connections to one node, whose certificate must be valid for {@code host}. */
     public SslContext forNode(String host, int port) {
         return new PerNodeSslContext(() -> current, host, port);
+    }
+
+    /** Reads the TLS files, and returns a JDK context that negotiates no application protocol. */
+    public static SSLContext jdkContext(ClientTls tls) {
+        ClientCertificateAndKey certificate = readCertificate(tls);
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    certificate == null ? null : new KeyManager[] {new ClientCertificateSelector(certificate)},
+                    new TrustManager[] {verifier(tls, readRoots(tls))},
+                    null);
+            return context;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalArgumentException("TLS cannot be set up: " + e.getMessage(), e);
+        }
     }
 
     /** Returns true if any TLS file can be reloaded. The JVM's default roots and pipes cannot. */
@@ -114,18 +132,21 @@ public final class ClientTlsContexts {
                 .orElse(null);
     }
 
+    private static ServerCertificateVerifier verifier(ClientTls tls, List<X509Certificate> roots)
+            throws GeneralSecurityException, IOException {
+        Path file = tls.roots().orElse(null);
+        return file == null ? ServerCertificateVerifier.ofJvm() : ServerCertificateVerifier.of(roots, file);
+    }
+
     private static SslContext context(
             ClientTls tls, List<X509Certificate> roots, @Nullable ClientCertificateAndKey certificate) {
-        Path file = tls.roots().orElse(null);
         SslContextBuilder client = SslContextBuilder.forClient();
         if (certificate != null) {
             client.keyManager(new ClientCertificateSelector(certificate));
         }
         try {
-            ServerCertificateVerifier trust =
-                    file == null ? ServerCertificateVerifier.ofJvm() : ServerCertificateVerifier.of(roots, file);
             return GrpcSslContexts.configure(client, SslProvider.JDK)
-                    .trustManager(trust)
+                    .trustManager(verifier(tls, roots))
                     .build();
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException("TLS cannot be set up: " + e.getMessage(), e);

@@ -2,6 +2,7 @@ package io.serviceregistry.client.internal.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.internal.TokenExtractor;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 /** Reports this node's status, its readiness and the staleness of its view. Thread-safe. */
 public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     private final String version;
+    private final String consulAddress;
     private final int supportedLevel;
     private final ConsensusView consensus;
     private final StorageStatus storage;
@@ -51,6 +52,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
     /** Creates the status provider. The node's uptime is measured from this call. */
     public NodeStatusProvider(
             String version,
+            String consulAddress,
             int supportedLevel,
             ConsensusView consensus,
             StorageStatus storage,
@@ -60,6 +62,7 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
             AuthServices auth,
             Clock clock) {
         this.version = version;
+        this.consulAddress = consulAddress;
         this.supportedLevel = supportedLevel;
         this.consensus = consensus;
         this.storage = storage;
@@ -155,7 +158,8 @@ public final class NodeStatusProvider implements ViewFreshness, NodeReadiness {
                 supportedLevel,
                 tls.get(),
                 auth.effectiveAccess(view).enforced(),
-                storage.isRepairing());
+                storage.isRepairing(),
+                consulAddress);
     }
 
     private ConsistencyCheckStatus consistencyStatus(DigestComparison compared) {

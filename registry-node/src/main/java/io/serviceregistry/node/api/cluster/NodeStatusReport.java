@@ -22,6 +22,7 @@ import java.util.function.Predicate;
  * @param supportedFeatureLevel the highest feature level that the node supports
  * @param closed true if the node enforces access control
  * @param repairing true while the node restores a damaged log from the leader
+ * @param consulAddress {@code host:port} of the Consul API; empty if the node does not serve it
  */
 public record NodeStatusReport(
         String nodeId,
@@ -46,7 +47,8 @@ public record NodeStatusReport(
         int supportedFeatureLevel,
         NodeTlsStatus tls,
         boolean closed,
-        boolean repairing) {
+        boolean repairing,
+        String consulAddress) {
     /** Maximum number of services in self-preservation that a status lists. More would not help, as so many share one cause. */
     public static final int MAX_HELD = 100;
 
@@ -76,7 +78,8 @@ public record NodeStatusReport(
                 FeatureLevel.NEWEST,
                 tls,
                 false,
-                false);
+                false,
+                "");
     }
 
     public NodeStatusReport {
@@ -108,6 +111,7 @@ public record NodeStatusReport(
                 supportedFeatureLevel,
                 tls,
                 closed,
-                repairing);
+                repairing,
+                consulAddress);
     }
 }

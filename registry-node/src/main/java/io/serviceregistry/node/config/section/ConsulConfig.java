@@ -1,6 +1,8 @@
 package io.serviceregistry.node.config.section;
 
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.value.ConfigException;
+import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.ServerUrl;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,5 +37,15 @@ public record ConsulConfig(CompatApiConfig protocol, Optional<ServerUrl> bridge,
                 Optional.of(values.text(BRIDGE)).filter(url -> !url.isEmpty()).map(url -> ServerUrl.parse(BRIDGE, url)),
                 values.text(DATACENTER).toLowerCase(Locale.ROOT),
                 values.text(VERSION));
+    }
+
+    /** Returns the address at which a node with this configuration serves the Consul API, or empty if the API is disabled. */
+    public Optional<HostPort> findAddress(ClusterMember self) {
+        if (!protocol.enabled()) {
+            return Optional.empty();
+        }
+        return protocol.hasOwnPort()
+                ? Optional.of(new HostPort(self.http().orElse(self.grpc()).host(), protocol.port()))
+                : self.http();
     }
 }

@@ -37,6 +37,7 @@ public final class NodeStatusMapper {
                 .setUptimeMillis(status.uptimeMillis())
                 .setSnapshotIndex(status.snapshotIndex())
                 .setRepairing(status.repairing())
+                .setConsulAddress(status.consulAddress())
                 .setDiskSlowMillis(status.diskSlowMillis())
                 .setFeatureLevel(status.featureLevel())
                 .setSupportedFeatureLevel(status.supportedFeatureLevel())
@@ -83,7 +84,8 @@ public final class NodeStatusMapper {
                 levelOf(status.getSupportedFeatureLevel()),
                 TlsStatusMapper.fromSchema(status.getTls()),
                 status.getAccessMode() == AccessMode.ACCESS_MODE_CLOSED,
-                status.getRepairing());
+                status.getRepairing(),
+                status.getConsulAddress());
     }
 
     public static AccessMode accessMode(boolean closed) {

@@ -181,6 +181,7 @@ class ClusterEventLogTest {
                 1,
                 NodeTlsStatus.OFF,
                 false,
-                false);
+                false,
+                "");
     }
 }

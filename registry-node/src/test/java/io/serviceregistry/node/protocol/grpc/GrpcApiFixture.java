@@ -300,7 +300,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                 2,
                 NodeTlsStatus.OFF,
                 false,
-                false);
+                false,
+                "");
     }
 
     /** A fake read barrier that returns the current view, once the {@code barrier} future of the test has completed. */

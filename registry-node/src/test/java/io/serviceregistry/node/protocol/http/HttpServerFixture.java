@@ -128,7 +128,8 @@ public final class HttpServerFixture implements AutoCloseable {
                 2,
                 NodeTlsStatus.OFF,
                 false,
-                false);
+                false,
+                "");
     }
 
     public int port() {

@@ -249,6 +249,7 @@ class HttpServerIntegrationTest {
                 1,
                 NodeTlsStatus.OFF,
                 false,
-                false);
+                false,
+                "");
     }
 }

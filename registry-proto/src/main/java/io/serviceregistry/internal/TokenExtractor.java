@@ -1,15 +1,14 @@
-package io.serviceregistry.client.internal.channel;
+package io.serviceregistry.internal;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Extracts the token from the text of a file or an environment variable. The token may be bare, quoted, prefixed with {@code Bearer}, in an
  * assignment such as {@code REGISTRY_TOKEN=...}, or in the JSON that {@code registryctl} prints.
  */
-final class TokenExtractor {
+public final class TokenExtractor {
     private static final Pattern IN_JSON = Pattern.compile("\"(?:access_)?token\"\\s*:\\s*\"([^\"\\\\]*)\"");
     private static final Pattern ASSIGNED =
             Pattern.compile("(?im)^[ \\t]*+(?:export |set |\\$env:)?(?:\\w+[_.])?token[ \\t]*(?:=|: )(?!=)(.*)$");
@@ -19,8 +18,8 @@ final class TokenExtractor {
     private TokenExtractor() {}
 
     /** Returns the token if the text has exactly one and it is a valid header value. gRPC would drop an invalid value and log its bytes. */
-    static Optional<String> findIn(@Nullable String given) {
-        String text = given == null ? "" : given.strip();
+    public static Optional<String> findIn(String given) {
+        String text = given.strip();
         if (isWord(text) && text.chars().noneMatch(c -> "\"'={".indexOf(c) >= 0)) {
             return Optional.of(text); // fast path, as this runs for every call
         }
