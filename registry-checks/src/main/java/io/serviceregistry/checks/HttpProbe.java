@@ -54,15 +54,20 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void sendRequest(Channel channel, ProbeTarget target) {
         FullHttpRequest request = new DefaultFullHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.valueOf(spec.method()), spec.path(), Unpooled.EMPTY_BUFFER);
+                HttpVersion.HTTP_1_1,
+                HttpMethod.valueOf(spec.method()),
+                spec.path(),
+                Unpooled.wrappedBuffer(spec.body().getBytes(UTF_8)));
         HttpHeaders headers = request.headers()
                 .set("Host", target.hostHeader())
                 .set("User-Agent", USER_AGENT)
                 .set("Accept", "*/*");
         spec.headers().forEach((name, value) -> headers.set(name, bytesOf(value.strip())));
         headers.set("Connection", "close").remove("Transfer-Encoding").remove("Content-Length");
-        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-            headers.set("Content-Length", 0);
+        if (!spec.body().isEmpty()
+                || (!request.method().equals(HttpMethod.GET)
+                        && !request.method().equals(HttpMethod.HEAD))) {
+            headers.set("Content-Length", request.content().readableBytes());
         }
         ProbeTls.addTo(channel, target, spec.headers(), "http/1.1");
         channel.pipeline().addLast(new HttpRequestEncoder(), this, new ProbeConnectionErrorHandler(result));

@@ -19,9 +19,15 @@ import java.util.stream.IntStream;
  * @param headers may replace {@code Host}, {@code User-Agent} and {@code Accept}
  * @param statuses the passing status codes; if empty, redirects are followed, 2xx passes and 429 warns
  * @param bodyContains text that the first megabyte of the body must contain, in UTF-8; may be empty
+ * @param body the request body; may be empty
  */
 public record HttpProbeSpec(
-        String method, String path, Map<String, String> headers, List<Integer> statuses, String bodyContains) {
+        String method,
+        String path,
+        Map<String, String> headers,
+        List<Integer> statuses,
+        String bodyContains,
+        String body) {
     /** The registered 2xx status codes. Used as {@code statuses}, they differ from the default only in that redirects are critical. */
     public static final List<Integer> SUCCESSFUL =
             IntStream.rangeClosed(200, 226).boxed().toList();
@@ -36,6 +42,12 @@ public record HttpProbeSpec(
                 .getBytes(UTF_8));
         headers = Map.copyOf(headers);
         statuses = List.copyOf(statuses);
+    }
+
+    /** Creates a request without a body. */
+    public HttpProbeSpec(
+            String method, String path, Map<String, String> headers, List<Integer> statuses, String bodyContains) {
+        this(method, path, headers, statuses, bodyContains, "");
     }
 
     /** Returns a GET request that passes on any 2xx status. */

@@ -46,7 +46,8 @@ record HttpRedirectHop(ProbeTarget target, HttpProbeSpec request, int redirects)
         return next.map(to -> {
             String method = keepsMethod ? request.method() : "GET";
             String path = resolve(relative ? request.path() : "/", url.group(3), url.group(4));
-            var spec = new HttpProbeSpec(method, path, headers, request.statuses(), request.bodyContains());
+            String body = status >= 307 ? request.body() : "";
+            var spec = new HttpProbeSpec(method, path, headers, request.statuses(), request.bodyContains(), body);
             return new HttpRedirectHop(to, spec, redirects + 1);
         });
     }
@@ -72,7 +73,8 @@ record HttpRedirectHop(ProbeTarget target, HttpProbeSpec request, int redirects)
         if (parts.group(1) != null) {
             headers.putIfAbsent("Authorization", HttpProbeSpec.basicAuthorization(parts.group(1)));
         }
-        return Optional.of(new ProbeTarget(host, port, tls, target.skipVerify()));
+        String serverName = host.equalsIgnoreCase(target.host()) ? target.serverName() : "";
+        return Optional.of(new ProbeTarget(host, port, tls, target.skipVerify(), serverName));
     }
 
     /** Resolves a relative path and query against a base path (RFC 3986, section 5.2). */

@@ -5,8 +5,13 @@ package io.serviceregistry.checks;
  *
  * @param host an IP address (IPv6 without brackets), or a host name, whose addresses the JVM caches for 30 seconds
  * @param skipVerify true to accept any TLS certificate; otherwise it must match the host and be trusted by the JVM's trust store
+ * @param serverName the name for SNI and certificate verification; empty to derive it from the host
  */
-public record ProbeTarget(String host, int port, boolean tls, boolean skipVerify) {
+public record ProbeTarget(String host, int port, boolean tls, boolean skipVerify, String serverName) {
+    public ProbeTarget(String host, int port, boolean tls, boolean skipVerify) {
+        this(host, port, tls, skipVerify, "");
+    }
+
     static int defaultPort(boolean tls) {
         return tls ? 443 : 80;
     }

@@ -26,7 +26,7 @@ final class ProbeTls {
         if (!target.tls()) {
             return;
         }
-        String name = serverName(target, headers);
+        String name = target.serverName().isEmpty() ? serverName(target, headers) : target.serverName();
         SslHandler tls = BY_SKIP_VERIFY
                 .computeIfAbsent(target.skipVerify(), ProbeTls::context)
                 .newHandler(channel.alloc(), name, target.port());

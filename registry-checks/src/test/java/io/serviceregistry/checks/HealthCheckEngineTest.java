@@ -336,6 +336,24 @@ class HealthCheckEngineTest {
         assertThat(probeWithResponses(target(server.getLocalPort(), true, false), spec, OK)
                         .output())
                 .startsWith(output);
+        var named = new ProbeTarget(LOOPBACK.getHostAddress(), server.getLocalPort(), true, false, host);
+        assertThat(probeWithResponses(named, HttpProbeSpec.get(""), OK).output())
+                .startsWith(output);
+    }
+
+    @Test
+    void sendsTheBodyAgainOnlyAfterARedirectThatKeepsTheMethod() throws IOException {
+        var spec = new HttpProbeSpec("PUT", "", Map.of(), List.of(), "", "ä");
+        probeWithResponses(
+                spec, "HTTP/1.1 307 X\r\nLocation: /a\r\n\r\n", "HTTP/1.1 302 X\r\nLocation: /b\r\n\r\n", OK);
+        assertThat(request)
+                .filteredOn(line -> line.matches("Content-Length.*|.* HTTP/1.1"))
+                .containsExactly(
+                        "PUT / HTTP/1.1",
+                        "Content-Length: 2",
+                        "PUT /a HTTP/1.1",
+                        "Content-Length: 2",
+                        "GET /b HTTP/1.1");
     }
 
     @ParameterizedTest
