@@ -85,5 +85,27 @@ public enum ErrorReason {
     /** The instance has no health check with the given name. */
     CHECK_NOT_FOUND,
     /** A probe refers to an endpoint that the instance lacks, or a new or changed probe has a redacted header value. */
-    PROBE_REFUSED
+    PROBE_REFUSED,
+    /** The session was closed, has expired, or belongs to another namespace. */
+    SESSION_NOT_FOUND,
+    /** The cluster has reached its maximum number of sessions. */
+    TOO_MANY_SESSIONS,
+    /** The lock has reached its maximum number of waiters. */
+    TOO_MANY_LOCK_WAITERS,
+    /** The cluster has reached its maximum number of held and awaited locks. */
+    TOO_MANY_LOCKS,
+    /** The session has reached its maximum number of locks, or of keys. */
+    SESSION_FULL,
+    /** The session neither holds the lock nor waits for it. */
+    LOCK_NOT_HELD,
+    /** A condition of a key-value transaction does not hold. */
+    CONDITION_FAILED,
+    /** The key-value store has reached its maximum size. */
+    KV_STORE_FULL,
+    /** The key-value store has reached its maximum number of keys. */
+    TOO_MANY_KEYS,
+    /** A value exceeds the maximum size. */
+    VALUE_TOO_LARGE,
+    /** The key-value store is disabled on the node. */
+    KV_DISABLED
 }

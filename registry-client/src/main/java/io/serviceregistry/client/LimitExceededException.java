@@ -2,7 +2,7 @@ package io.serviceregistry.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown if the registry or the service has reached its limit of instances, status overrides or grants. The request was not applied. */
+/** Thrown if a request would exceed a limit, such as that of instances, sessions or keys. The request was not applied. */
 public final class LimitExceededException extends RegistryException {
 
     private static final long serialVersionUID = 1L;

@@ -10,13 +10,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An access control rule that allows operations on the matching services.
+ * An access control rule that allows operations on the matching services, locks or keys.
  *
  * @param verbs the allowed operations, at least one
  * @param namespace a namespace name, or a prefix followed by {@code *}
- * @param service a service name, or a prefix followed by {@code *}
+ * @param service a service name, lock name or key, or a prefix followed by {@code *}
  */
 public record Rule(Set<Verb> verbs, String namespace, String service) {
+    private static final Set<Verb> LOCK_AND_KEY_VERBS = Set.of(Verb.LOCK, Verb.KV_READ, Verb.KV_WRITE);
+
     public Rule {
         if (verbs.isEmpty()) {
             throw new IllegalArgumentException("verbs: none (expected: at least one)");
@@ -30,6 +32,9 @@ public record Rule(Set<Verb> verbs, String namespace, String service) {
      * Parses a rule of the form {@code VERB[,VERB]:[NAMESPACE/]SERVICE}, such as {@code register,discover:payments}. Only {@code admin} may
      * omit the service, so that a forgotten service never grants access to everything.
      *
+     * <p>Lock names and keys may contain slashes. The text before the first slash is always the namespace, so the keys that start with
+     * {@code config/} in the default namespace are {@code kv-read:default/config/*}.
+     *
      * @throws IllegalArgumentException if the text is not a valid rule
      */
     public static Rule parse(String text) {
@@ -42,7 +47,9 @@ public record Rule(Set<Verb> verbs, String namespace, String service) {
         }
         List<String> names = parts.length == 1
                 ? List.of()
-                : Stream.of(parts[1].split("/", -1)).map(String::strip).toList();
+                : Stream.of(parts[1].split("/", LOCK_AND_KEY_VERBS.containsAll(verbs) ? 2 : -1))
+                        .map(String::strip)
+                        .toList();
         if (names.isEmpty() || names.size() > 2 || names.contains("")) {
             throw invalidRule(text, "VERB[,VERB]:[NAMESPACE/]SERVICE, such as register,discover:payments");
         }
@@ -53,18 +60,19 @@ public record Rule(Set<Verb> verbs, String namespace, String service) {
     /** Returns this rule in the format that {@link #parse} accepts. */
     @Override
     public String toString() {
-        return verbs.stream().map(verb -> verb.name().toLowerCase(Locale.ROOT)).collect(Collectors.joining(","))
-                + ':'
-                + namespace
-                + '/'
-                + service;
+        return verbs.stream().map(Rule::word).collect(Collectors.joining(",")) + ':' + namespace + '/' + service;
     }
 
     private static Verb verb(String word, String text) {
         return Stream.of(Verb.values())
-                .filter(verb -> verb != Verb.UNRECOGNIZED && verb.name().equalsIgnoreCase(word))
+                .filter(verb -> verb != Verb.UNRECOGNIZED && word(verb).equalsIgnoreCase(word.replace('_', '-')))
                 .findFirst()
-                .orElseThrow(() -> invalidRule(text, "the verbs discover, register, operate, admin"));
+                .orElseThrow(() ->
+                        invalidRule(text, "the verbs discover, register, operate, admin, lock, kv-read, kv-write"));
+    }
+
+    private static String word(Verb verb) {
+        return verb.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     private static IllegalArgumentException invalidRule(String text, String expected) {

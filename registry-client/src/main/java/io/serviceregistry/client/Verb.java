@@ -14,5 +14,11 @@ public enum Verb {
     /** Allows managing grants and taking backups. Applies only to the whole registry. */
     ADMIN,
     /** A verb added in a newer registry version than this client library supports. */
-    UNRECOGNIZED
+    UNRECOGNIZED,
+    /** Allows using and reading the locks and sessions with matching names. */
+    LOCK,
+    /** Allows reading and watching matching keys. */
+    KV_READ,
+    /** Allows writing and deleting matching keys. */
+    KV_WRITE
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Verifies that any text is either rejected or parsed into an access rule that survives a print and parse round trip. */
 class RuleFuzzTest {
     @ParameterizedTest
-    @ValueSource(strings = {"register, Discover:shop/pay*", "operate:payments", "admin"})
+    @ValueSource(strings = {"register, Discover:shop/pay*", "operate:payments", "admin", "lock,kv-read:shop/config/a*"})
     void rules(String good) {
         ParserFuzzer.text(getClass(), good, IllegalArgumentException.class, text -> {
             Rule rule = Rule.parse(text);

@@ -15,6 +15,8 @@ class RuleTest {
                 "Register, DISCOVER : payments|discover,register:default/payments",
                 "discover:*|discover:default/*",
                 "operate:shop/pay*|operate:shop/pay*",
+                "KV_WRITE,kv-read:default/config/a:b/*|kv-read,kv-write:default/config/a:b/*",
+                "lock:nightly|lock:default/nightly",
                 "admin|admin:*/*"
             })
     void parsesHandWrittenAndPrintedRules(String written, String printed) {
@@ -32,7 +34,9 @@ class RuleTest {
                 "read:a",
                 "unrecognized:a",
                 "discover:/a",
-                "discover:a/b/c"
+                "discover:a/b/c",
+                "discover,lock:a/b/c",
+                "kv-read:shop/"
             })
     void rejectsMalformedRules(String written) {
         assertThatThrownBy(() -> Rule.parse(written)).hasMessageContaining("expected");

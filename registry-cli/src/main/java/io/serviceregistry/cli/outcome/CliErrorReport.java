@@ -86,12 +86,14 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
         }
         ErrorReason reason = failure.reason();
         return switch (reason) {
-            case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED -> CliExitCode.USAGE;
+            case INVALID_FIELD, INVALID_PAGE_TOKEN, REVISION_IN_FUTURE, PROBE_REFUSED, VALUE_TOO_LARGE ->
+                CliExitCode.USAGE;
             case INSTANCE_NOT_FOUND,
                     LEASE_UNKNOWN,
                     OVERRIDE_NOT_FOUND,
                     MEMBER_NOT_FOUND,
                     GRANT_NOT_FOUND,
+                    SESSION_NOT_FOUND,
                     CHECK_NOT_FOUND -> CliExitCode.NOT_FOUND;
             case UNAUTHENTICATED, PERMISSION_DENIED -> CliExitCode.REFUSED;
             case LEASE_REPLACED -> CliExitCode.FENCED;
@@ -119,6 +121,15 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
                     TOO_MANY_OVERRIDES,
                     TOO_MANY_GRANTS,
                     TOKEN_EXISTS,
+                    LOCK_NOT_HELD,
+                    CONDITION_FAILED,
+                    KV_DISABLED,
+                    TOO_MANY_SESSIONS,
+                    TOO_MANY_LOCK_WAITERS,
+                    TOO_MANY_LOCKS,
+                    SESSION_FULL,
+                    KV_STORE_FULL,
+                    TOO_MANY_KEYS,
                     FEATURE_LEVEL_TOO_LOW,
                     INTERNAL,
                     CANCELLED,

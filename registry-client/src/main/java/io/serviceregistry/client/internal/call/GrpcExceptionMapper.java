@@ -30,8 +30,12 @@ import io.serviceregistry.client.ServiceNotHeldException;
 import io.serviceregistry.client.TokenExistsException;
 import io.serviceregistry.client.UnauthenticatedException;
 import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.client.kv.ConditionFailedException;
+import io.serviceregistry.client.lock.SessionNotFoundException;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
+import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -89,6 +93,16 @@ public final class GrpcExceptionMapper {
             ErrorReason.TOO_MANY_GRANTS,
             ErrorReason.CHECK_NOT_FOUND,
             ErrorReason.PROBE_REFUSED,
+            ErrorReason.SESSION_NOT_FOUND,
+            ErrorReason.LOCK_NOT_HELD,
+            ErrorReason.CONDITION_FAILED,
+            ErrorReason.TOO_MANY_SESSIONS,
+            ErrorReason.TOO_MANY_LOCK_WAITERS,
+            ErrorReason.TOO_MANY_LOCKS,
+            ErrorReason.SESSION_FULL,
+            ErrorReason.KV_STORE_FULL,
+            ErrorReason.TOO_MANY_KEYS,
+            ErrorReason.VALUE_TOO_LARGE,
             ErrorReason.FEATURE_LEVEL_TOO_LOW);
 
     /** Errors which indicate that the node is unhealthy, regardless of the request. */
@@ -133,8 +147,17 @@ public final class GrpcExceptionMapper {
             case LEASE_REPLACED -> new LeaseReplacedException(message, details, cause);
             case LEASE_UNKNOWN -> new LeaseUnknownException(message, details, cause);
             case REVISION_MISMATCH -> new RevisionMismatchException(message, details, cause);
-            case TOO_MANY_INSTANCES, REGISTRY_FULL, TOO_MANY_OVERRIDES, TOO_MANY_GRANTS ->
-                new LimitExceededException(message, details, cause);
+            case TOO_MANY_INSTANCES,
+                    REGISTRY_FULL,
+                    TOO_MANY_OVERRIDES,
+                    TOO_MANY_GRANTS,
+                    TOO_MANY_SESSIONS,
+                    TOO_MANY_LOCK_WAITERS,
+                    TOO_MANY_LOCKS,
+                    SESSION_FULL,
+                    KV_STORE_FULL,
+                    TOO_MANY_KEYS,
+                    VALUE_TOO_LARGE -> new LimitExceededException(message, details, cause);
             case OVERRIDE_NOT_FOUND -> new OverrideNotFoundException(message, details, cause);
             case SERVICE_NOT_HELD -> new ServiceNotHeldException(message, details, cause);
             case MEMBER_NOT_FOUND -> new MemberNotFoundException(message, details, cause);
@@ -145,6 +168,9 @@ public final class GrpcExceptionMapper {
             case GRANT_NOT_FOUND -> new GrantNotFoundException(message, details, cause);
             case CHECK_NOT_FOUND -> new CheckNotFoundException(message, details, cause);
             case TOKEN_EXISTS -> new TokenExistsException(message, details, cause);
+            case SESSION_NOT_FOUND -> new SessionNotFoundException(message, details, cause);
+            case CONDITION_FAILED -> new ConditionFailedException(message, details, cause);
+            case LOCK_NOT_HELD, KV_DISABLED -> new RegistryException(message, details, cause);
             case INDETERMINATE, REQUEST_TOO_OLD -> new IndeterminateException(message, details, cause);
             case TOO_MANY_REQUESTS_REMEMBERED,
                     DEADLINE_PASSED,
@@ -222,7 +248,7 @@ public final class GrpcExceptionMapper {
 
     /**
      * Returns true if the responding server is not a node's gRPC API but, for example, its HTTP or peer port. UNIMPLEMENTED indicates this
-     * too, except for the RPCs added after the first release: access control, ReportCheck and ReplaceMember.
+     * too, except for the RPCs added after the first release: access control, locks, keys, ReportCheck and ReplaceMember.
      */
     public static boolean isNotARegistryNode(AttemptFailure failure) {
         if (errorInfo(failure).isPresent()) {
@@ -240,6 +266,9 @@ public final class GrpcExceptionMapper {
         String text = failure.status().getCode() == Status.Code.UNIMPLEMENTED ? description(failure) : "";
         if (text.contains(AccessServiceGrpc.SERVICE_NAME)) {
             return Optional.of("supports neither access control nor history");
+        }
+        if (text.contains(LockServiceGrpc.SERVICE_NAME) || text.contains(KeyValueServiceGrpc.SERVICE_NAME)) {
+            return Optional.of("supports neither locks nor keys");
         }
         if (text.contains(RegistrationServiceGrpc.SERVICE_NAME + "/ReportCheck")) {
             return Optional.of("accepts check results only in updates");

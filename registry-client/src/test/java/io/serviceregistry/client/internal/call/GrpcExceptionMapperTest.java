@@ -26,6 +26,8 @@ import io.serviceregistry.client.ServiceNotHeldException;
 import io.serviceregistry.client.TokenExistsException;
 import io.serviceregistry.client.UnauthenticatedException;
 import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.client.kv.ConditionFailedException;
+import io.serviceregistry.client.lock.SessionNotFoundException;
 import io.serviceregistry.client.testkit.TestResponses;
 import java.time.Duration;
 import java.util.Arrays;
@@ -62,6 +64,17 @@ class GrpcExceptionMapperTest {
             Map.entry("SERVICE_NOT_HELD", ServiceNotHeldException.class),
             Map.entry("MEMBER_NOT_FOUND", MemberNotFoundException.class),
             Map.entry("MEMBERSHIP_REFUSED", MembershipRefusedException.class),
+            Map.entry("TOO_MANY_SESSIONS", LimitExceededException.class),
+            Map.entry("TOO_MANY_LOCK_WAITERS", LimitExceededException.class),
+            Map.entry("TOO_MANY_LOCKS", LimitExceededException.class),
+            Map.entry("SESSION_FULL", LimitExceededException.class),
+            Map.entry("KV_STORE_FULL", LimitExceededException.class),
+            Map.entry("TOO_MANY_KEYS", LimitExceededException.class),
+            Map.entry("VALUE_TOO_LARGE", LimitExceededException.class),
+            Map.entry("SESSION_NOT_FOUND", SessionNotFoundException.class),
+            Map.entry("CONDITION_FAILED", ConditionFailedException.class),
+            Map.entry("LOCK_NOT_HELD", RegistryException.class),
+            Map.entry("KV_DISABLED", RegistryException.class),
             Map.entry("REQUEST_ID_REUSED", InvalidFieldException.class),
             Map.entry("INVALID_PAGE_TOKEN", InvalidFieldException.class),
             Map.entry("TOO_MANY_REQUESTS_REMEMBERED", UnavailableException.class),
