@@ -37,14 +37,19 @@ import org.pcollections.TreePSet;
 /**
  * The key-value domain: applies transactions, enforces the capacity of the store, and removes the keys of ended sessions.
  *
- * <p>A deletion leaves a tombstone, so that watches see it. The oldest tombstones are merged into one for their parent prefix, so
- * that deletions elsewhere in the store rarely force a watch to read its prefix again.
+ * <p>A deletion leaves a tombstone, so that watches see it. The oldest tombstones become prefix tombstones, of which the longest are
+ * merged into their parent prefix. So deletions elsewhere in the store rarely force a watch to read its prefix again.
  */
 public final class KeyValueDomain implements Domain {
     /** The capacities of the tombstone tables. Changing them requires a new feature level. */
     static final int MAX_TOMBSTONES = 10_000;
 
     static final int MAX_PREFIX_TOMBSTONES = 1_000;
+
+    /** The eviction order of prefix tombstones. By age, the oldest one would be widened again and again until it covered every key. */
+    private static final Comparator<KeyRevision> LONGEST_FIRST = Comparator.<KeyRevision>comparingInt(
+                    prefix -> -prefix.key().name().length())
+            .thenComparing(Comparator.naturalOrder());
 
     private static final int ENTRY = 20;
     private static final int TOMBSTONE = 21;
@@ -87,8 +92,13 @@ public final class KeyValueDomain implements Domain {
         this.limits = image.scalars().limits();
         this.entries = new FingerprintedMap<>(ENTRY, image.entries());
         this.prefixTombstones = new TombstoneTable(
-                PREFIX_TOMBSTONE, MAX_PREFIX_TOMBSTONES, image.prefixTombstones(), this::mergeIntoParent);
-        this.tombstones = new TombstoneTable(TOMBSTONE, MAX_TOMBSTONES, image.tombstones(), this::onTombstoneEvicted);
+                PREFIX_TOMBSTONE,
+                MAX_PREFIX_TOMBSTONES,
+                LONGEST_FIRST,
+                image.prefixTombstones(),
+                this::mergeIntoParent);
+        this.tombstones = new TombstoneTable(
+                TOMBSTONE, MAX_TOMBSTONES, Comparator.naturalOrder(), image.tombstones(), this::onTombstoneEvicted);
         this.lockDelays = new FingerprintedMap<>(LOCK_DELAY, image.lockDelays());
         this.changes = TreePSet.from(image.tombstones().values());
         delaysByTime.addAll(image.lockDelays().values());
@@ -275,7 +285,7 @@ public final class KeyValueDomain implements Domain {
 
     private void onTombstoneEvicted(KeyRevision tombstone) {
         changes = changes.minus(tombstone);
-        mergeIntoParent(tombstone);
+        prefixTombstones.add(tombstone);
     }
 
     /** The parent of a name is its directory or, at the top level, its first half, so that unrelated top-level keys stay apart. */

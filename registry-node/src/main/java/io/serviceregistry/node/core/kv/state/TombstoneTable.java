@@ -3,24 +3,30 @@ package io.serviceregistry.node.core.kv.state;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.kernel.FingerprintedMap;
 import io.serviceregistry.node.core.kv.KeyRevision;
+import java.util.Comparator;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** The revisions at which keys, or keys below a prefix, were deleted. Beyond its capacity, the oldest are evicted. */
+/** The revisions at which keys, or keys below a prefix, were deleted. Bounded by eviction. */
 final class TombstoneTable {
     private final int capacity;
     private final FingerprintedMap<QualifiedName, KeyRevision> byKey;
-    private final NavigableSet<KeyRevision> byAge;
+    private final NavigableSet<KeyRevision> evictable;
     private final Consumer<KeyRevision> onEvicted;
 
     TombstoneTable(
-            int kind, int capacity, TreePMap<QualifiedName, KeyRevision> tombstones, Consumer<KeyRevision> onEvicted) {
+            int kind,
+            int capacity,
+            Comparator<KeyRevision> evictionOrder,
+            TreePMap<QualifiedName, KeyRevision> tombstones,
+            Consumer<KeyRevision> onEvicted) {
         this.capacity = capacity;
         this.byKey = new FingerprintedMap<>(kind, tombstones);
-        this.byAge = new TreeSet<>(tombstones.values());
+        this.evictable = new TreeSet<>(evictionOrder);
+        evictable.addAll(tombstones.values());
         this.onEvicted = onEvicted;
     }
 
@@ -30,7 +36,7 @@ final class TombstoneTable {
         if (previous == null || previous.revision() < tombstone.revision()) {
             remove(tombstone.key());
             byKey.put(tombstone.key(), tombstone);
-            byAge.add(tombstone);
+            evictable.add(tombstone);
         }
     }
 
@@ -40,17 +46,17 @@ final class TombstoneTable {
         KeyRevision removed = byKey.find(key);
         if (removed != null) {
             byKey.remove(key);
-            byAge.remove(removed);
+            evictable.remove(removed);
         }
         return removed;
     }
 
-    /** Evicts the oldest tombstones until the table is within its capacity. The eviction callback may add others. */
+    /** Evicts tombstones until the table is within its capacity. The eviction callback may add others. */
     void trim() {
         while (byKey.size() > capacity) {
-            KeyRevision oldest = byAge.first();
-            remove(oldest.key());
-            onEvicted.accept(oldest);
+            KeyRevision first = evictable.first();
+            remove(first.key());
+            onEvicted.accept(first);
         }
     }
 
