@@ -8,6 +8,7 @@ import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.health.HealthCheckCounters;
 import io.serviceregistry.node.lease.RenewalBatcher;
 import io.serviceregistry.node.metrics.MetricDefinition;
@@ -55,6 +56,7 @@ final class NodeMetricsBinder {
         bindRaft(node.raft, views);
         bindRepairs(node.directory.repairs(), node.raft.repairs());
         bindReplica(node.replica);
+        bindLocksAndKeys(() -> views.current().image(), node.replica.state().topicWaiters());
         bindChecks(node.checks.counts());
         bindReads(node.reads, node.replica.barrier());
         bindAccess(node.auth, node.admission, views);
@@ -186,6 +188,24 @@ final class NodeMetricsBinder {
         metrics.counter(MetricDefinition.RENEWALS, renewals::renewals);
         metrics.counter(MetricDefinition.RENEWAL_BATCHES, renewals::batches);
         metrics.counter(MetricDefinition.RENEWALS_SHED, renewals::rejected);
+    }
+
+    private void bindLocksAndKeys(Supplier<StateImage> image, TopicWaiters waiters) {
+        metrics.gauge(
+                MetricDefinition.SESSIONS, () -> image.get().locks().sessions().size());
+        metrics.gauge(
+                MetricDefinition.LOCK_CLAIMS, () -> image.get().locks().claims().size());
+        metrics.gauge(
+                MetricDefinition.KV_KEYS, () -> image.get().keys().entries().size());
+        metrics.gauge(
+                MetricDefinition.KV_KEYS_LIMIT,
+                () -> image.get().keys().scalars().limits().maxKeys());
+        metrics.gauge(MetricDefinition.KV_BYTES, () -> image.get().keys().bytes());
+        metrics.gauge(
+                MetricDefinition.KV_BYTES_LIMIT,
+                () -> image.get().keys().scalars().limits().maxBytes());
+        metrics.gauge(MetricDefinition.LONG_POLLS, waiters::size);
+        metrics.counter(MetricDefinition.LONG_POLL_WAKEUPS, waiters::wakeups);
     }
 
     private void bindReads(ConsistentViewProvider reads, CoalescedReadBarrier barrier) {

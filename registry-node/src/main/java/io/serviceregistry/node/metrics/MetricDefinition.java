@@ -20,6 +20,15 @@ public enum MetricDefinition {
     REGISTRY_TIME("registry.state.time", Kind.SECONDS, "Replicated registry time; paused without a leader"),
     INSTANCES("registry.instances", Kind.GAUGE, "Registered instances in any status"),
     LEASES("registry.leases", Kind.GAUGE, "Leases, including expired ones not yet removed"),
+    SESSIONS("registry.sessions", Kind.GAUGE, "Open sessions"),
+    LOCK_CLAIMS("registry.lock.claims", Kind.GAUGE, "Holders and waiters of all locks"),
+    KV_KEYS("registry.kv.keys", Kind.GAUGE, "Keys in the key-value store"),
+    KV_KEYS_LIMIT("registry.kv.max.keys", Kind.GAUGE, "Maximum number of keys"),
+    KV_BYTES("registry.kv.size.bytes", Kind.GAUGE, "Size of all keys and values"),
+    KV_BYTES_LIMIT("registry.kv.max.size.bytes", Kind.GAUGE, "Maximum size of all keys and values"),
+    LONG_POLLS("registry.long.polls", Kind.GAUGE, "Requests that wait on this node for a lock, session or key"),
+    LONG_POLL_WAKEUPS(
+            "registry.long.poll.wakeups", Kind.COUNTER, "Requests for a lock, session or key that a change has woken"),
     SERVICES("registry.services", Kind.GAUGE, "Services with at least one instance"),
     SERVICES_HELD("registry.services.held", Kind.GAUGE, "Services in self-preservation"),
 
