@@ -10,7 +10,6 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.replication.ViewPublisher;
@@ -36,7 +35,7 @@ public final class BlockingReader {
      * @param cancelled completes if the caller has gone, which ends the wait
      */
     public record Wait(
-            ChangeTopic topic, Predicate<StateImage> isChanged, Duration timeout, CompletionStage<?> cancelled) {}
+            ChangeTopic topic, Predicate<CatalogView> isChanged, Duration timeout, CompletionStage<?> cancelled) {}
 
     private final AuthorizedCatalogReader reads;
     private final ViewPublisher views;
@@ -106,15 +105,15 @@ public final class BlockingReader {
     }
 
     /** Returns this node's current state, which may be stale. */
-    StateImage localImage() {
-        return views.current().image();
+    CatalogView localView() {
+        return views.current();
     }
 
     private CompletableFuture<CatalogView> awaitChange(Wait wait, long startNanos) {
         CompletableFuture<Void> changed = waiters.await(wait.topic())
                 .orElseThrow(() -> new TooManyWaitingReadsException(TopicWaiters.MAX_WAITERS));
         CompletableFuture<Void> ended = within(changed, wait, startNanos);
-        if (stopping || wait.isChanged().test(localImage())) {
+        if (stopping || wait.isChanged().test(localView())) {
             changed.complete(null);
         }
         return ended.thenApply(done -> {

@@ -110,8 +110,7 @@ public final class KeyValueOperations {
         QualifiedName key = LockAndKeyValidator.name("key", name);
         return reads.view(caller, RequiredPermission.onName(AccessVerb.KV_READ, key), read, wait)
                 .thenApply(from -> new KeyResult(
-                        from,
-                        Optional.ofNullable(from.view().image().keys().entries().get(key))));
+                        from, Optional.ofNullable(from.view().keys().entries().get(key))));
     }
 
     /** Returns a page of the keys with a prefix that the caller may read. Values count against its size unless {@code keysOnly}. */
@@ -128,9 +127,8 @@ public final class KeyValueOperations {
         QualifiedName after =
                 new QualifiedName(prefix.namespace(), pageToken.isEmpty() ? "" : tokens.decode(pageToken));
         return view(caller, prefix.namespace(), read, null).thenApply(from -> {
-            Stream<KeyValue> entries =
-                    from.view().image().keys().withPrefix(prefix).tailMap(after, false).values().stream()
-                            .filter(entry -> mayRead(from, entry.key()));
+            Stream<KeyValue> entries = from.view().keys().withPrefix(prefix).tailMap(after, false).values().stream()
+                    .filter(entry -> mayRead(from, entry.key()));
             AtomicLong bytes = new AtomicLong();
             Predicate<KeyValue> fits =
                     entry -> keysOnly || bytes.addAndGet(responseBytes(entry.key(), entry)) <= MAX_RESPONSE_BYTES;
@@ -146,7 +144,7 @@ public final class KeyValueOperations {
         FieldValidator.number("after_revision", afterRevision, 1, Long.MAX_VALUE);
         BlockingReader.Wait changed = new BlockingReader.Wait(
                 ChangeTopic.keyPrefix(prefix),
-                image -> !image.keys().isUnchangedSince(prefix, afterRevision),
+                view -> !view.keys().isUnchangedSince(prefix, afterRevision),
                 caller.timeoutAtMost(wait),
                 cancelled);
         return view(caller, prefix.namespace(), ReadConsistencyParameters.LINEARIZABLE, changed)
@@ -174,7 +172,7 @@ public final class KeyValueOperations {
     }
 
     private static KeyChanges changes(AuthorizedReadView from, QualifiedName prefix, long afterRevision) {
-        KeyValueImage keys = from.view().image().keys();
+        KeyValueImage keys = from.view().keys();
         KeyChanges resync = new KeyChanges(from, List.of(), List.of(), keys.revision(), true);
         if (!keys.knowsChangesAfter(prefix, afterRevision)) {
             return resync;
@@ -213,7 +211,7 @@ public final class KeyValueOperations {
     }
 
     private boolean isAttached(KeyTransaction command, KeyOperation release) {
-        KeyValue entry = reads.localImage().keys().entries().get(new QualifiedName(command.namespace(), release.key()));
+        KeyValue entry = reads.localView().keys().entries().get(new QualifiedName(command.namespace(), release.key()));
         return entry != null && entry.sessionId() != 0 && entry.sessionId() == release.sessionId();
     }
 

@@ -27,7 +27,7 @@ import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
-import io.serviceregistry.node.core.state.StateImage;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.WritePriority;
 import java.time.Duration;
 import java.util.Optional;
@@ -98,13 +98,13 @@ public final class LockOperations {
             }
             BlockingReader.Wait granted = new BlockingReader.Wait(
                     ChangeTopic.lockWaiter(lock, sessionId),
-                    image -> !image.locks().isWaiting(lock, sessionId),
+                    view -> !view.locks().isWaiting(lock, sessionId),
                     caller.timeoutAtMost(wait),
                     cancelled);
             return reads.awaitChangeAfter(result.position(), granted, startNanos)
                     .thenApply(view -> new Acquisition(
                             result.position(),
-                            view.map(found -> token(found.image().locks(), command, result.position()))
+                            view.map(found -> token(found.locks(), command, result.position()))
                                     .orElse(0L)));
         });
     }
@@ -126,8 +126,8 @@ public final class LockOperations {
     public CompletableFuture<LockResult> watch(
             ApiCaller caller, QualifiedName name, long knownRevision, Duration wait, CompletionStage<?> cancelled) {
         QualifiedName lock = LockAndKeyValidator.name("name", name);
-        Predicate<StateImage> isChanged = image ->
-                image.locks().findHolder(lock).map(LockClaim::modifiedRevision).orElse(0L) != knownRevision;
+        Predicate<CatalogView> isChanged = view ->
+                view.locks().findHolder(lock).map(LockClaim::modifiedRevision).orElse(0L) != knownRevision;
         return holder(
                 caller,
                 lock,
@@ -145,7 +145,7 @@ public final class LockOperations {
         QualifiedName after =
                 pageToken.isEmpty() ? null : new QualifiedName(prefix.namespace(), tokens.decode(pageToken));
         return view(caller, prefix.namespace(), read, null).thenApply(from -> {
-            LockImage locks = from.view().image().locks();
+            LockImage locks = from.view().locks();
             Optional<LockClaim> first = after == null
                     ? locks.findHolder(prefix).or(() -> locks.findHolderAfter(prefix))
                     : locks.findHolderAfter(after);
@@ -173,10 +173,9 @@ public final class LockOperations {
         PageTokenCodec tokens = PageTokenCodec.ofPrefix("sessions", clusterId, all);
         long after = pageToken.isEmpty() ? 0 : tokens.number(tokens.decode(pageToken));
         return view(caller, all.namespace(), read, null).thenApply(from -> {
-            Stream<LockSession> sessions =
-                    from.view().image().locks().sessions().tailMap(after, false).values().stream()
-                            .filter(session -> session.spec().name().startsWith(all)
-                                    && mayUse(from, session.spec().name()));
+            Stream<LockSession> sessions = from.view().locks().sessions().tailMap(after, false).values().stream()
+                    .filter(session -> session.spec().name().startsWith(all)
+                            && mayUse(from, session.spec().name()));
             return ResultPage.of(
                     from, sessions, size, session -> true, session -> tokens.after(Long.toString(session.id())));
         });
@@ -197,8 +196,7 @@ public final class LockOperations {
     private CompletableFuture<LockResult> holder(
             ApiCaller caller, QualifiedName lock, ReadConsistencyParameters read, BlockingReader.@Nullable Wait wait) {
         return reads.view(caller, RequiredPermission.onName(AccessVerb.LOCK, lock), read, wait)
-                .thenApply(
-                        from -> new LockResult(from, from.view().image().locks().findHolder(lock)));
+                .thenApply(from -> new LockResult(from, from.view().locks().findHolder(lock)));
     }
 
     /** Returns the token of a session that has waited, or 0 if it does not hold the lock. Throws if the session has ended meanwhile. */

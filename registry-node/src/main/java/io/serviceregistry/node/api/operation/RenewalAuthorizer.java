@@ -76,7 +76,7 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
                 throw AuthorizationException.missingPermission(
                         ticket.identity(),
                         AccessVerb.REGISTER + " on the service of lease " + leaseIds[0]
-                                + (view.image().locks().sessions().containsKey(leaseIds[0])
+                                + (view.locks().sessions().containsKey(leaseIds[0])
                                         ? ", or LOCK on the name of its session"
                                         : ""));
             }
@@ -91,7 +91,7 @@ record RenewalAuthorizer(LeaseRenewalSubmitter renewals, AdmissionControl admiss
     private static List<Long> denied(AuthorizedReadView from, AdmittedRequest ticket, long[] leaseIds) {
         Permissions own =
                 ticket.tracksPermissions(from.view()) ? from.permissions().withoutAnonymous() : from.permissions();
-        if (own.allows(REGISTER_ANY) && (from.view().image().locks().sessions().isEmpty() || own.allows(LOCK_ANY))) {
+        if (own.allows(REGISTER_ANY) && (from.view().locks().sessions().isEmpty() || own.allows(LOCK_ANY))) {
             return List.of();
         }
         Map<RequiredPermission, Boolean> allowedByNeed = new HashMap<>();

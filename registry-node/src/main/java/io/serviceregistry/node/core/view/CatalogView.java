@@ -148,6 +148,16 @@ public record CatalogView(StateImage image) {
         return Optional.ofNullable(image.leases().get(leaseId));
     }
 
+    /** Returns the sessions and locks. */
+    public LockImage locks() {
+        return image.locks();
+    }
+
+    /** Returns the key-value store. */
+    public KeyValueImage keys() {
+        return image.keys();
+    }
+
     /** Returns the cluster's bootstrap id, or 0 if it has none yet. */
     public long bootstrapId() {
         return image.bootstrapId();

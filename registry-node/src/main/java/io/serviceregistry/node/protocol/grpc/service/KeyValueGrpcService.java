@@ -56,7 +56,7 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                 result -> {
                     var response = GetKeyResponse.newBuilder()
                             .setHeader(headers.of(result.from()))
-                            .setRevision(result.from().view().image().keys().revision());
+                            .setRevision(result.from().view().keys().revision());
                     result.entry().ifPresent(entry -> response.setEntry(entry(entry, false)));
                     return response.build();
                 });
@@ -78,7 +78,7 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
                 page -> ListKeysResponse.newBuilder()
                         .setHeader(headers.of(page.from()))
                         .addAllEntries(entries(page.items(), keysOnly))
-                        .setRevision(page.from().view().image().keys().revision())
+                        .setRevision(page.from().view().keys().revision())
                         .setNextPageToken(page.nextPageToken())
                         .build());
     }

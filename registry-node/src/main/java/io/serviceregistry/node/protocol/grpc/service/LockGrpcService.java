@@ -196,7 +196,7 @@ final class LockGrpcService extends LockServiceGrpc.LockServiceImplBase {
                 .setValue(holder.value())
                 .setToken(holder.token())
                 .setModifiedRevision(holder.modifiedRevision())
-                .setWaiters(from.view().image().locks().queue(holder.lock()).size() - 1)
+                .setWaiters(from.view().locks().queue(holder.lock()).size() - 1)
                 .build();
     }
 }
