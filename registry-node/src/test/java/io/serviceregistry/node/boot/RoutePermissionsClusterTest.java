@@ -72,7 +72,7 @@ class RoutePermissionsClusterTest {
             GET    /ui                                PUBLIC    -
             GET    /ui/FILE                           PUBLIC    -
             POST   SERVICE/instances                  REGISTER  REGISTER {'instance': {'key': {'instance_id': 'orders'}}}
-            POST   /v1/leases:renew                   REGISTER  RENEW    {'lease_ids': [2]}
+            POST   /v1/leases:renew                   RENEW     RENEW    {'lease_ids': [2]}
             PATCH  SERVICE/instances/_                REGISTER  REGISTER {'weight': 2}
             PATCH  SERVICE/instances/_/checks/_       REGISTER  REGISTER {'status': 'passing'}
             GET    SERVICE/instances                  DISCOVER  READ
@@ -99,6 +99,20 @@ class RoutePermissionsClusterTest {
             DELETE /v1/namespaces/_/zones/_/override  OPERATE   OVERRULE
             DELETE SERVICE/hold                       OPERATE   OVERRULE
             GET    SERVICE/history                    OPERATE   READ
+            POST   /v1/namespaces/_/sessions          LOCK      LOCK     {'name': 'a'}
+            GET    /v1/namespaces/_/sessions          LOCK      READ
+            DELETE /v1/namespaces/_/sessions/_        LOCK      LOCK
+            POST   /v1/namespaces/_/locks/acquire     LOCK      LOCK     {'name': 'a', 'session_id': 1}
+            POST   /v1/namespaces/_/locks/release     LOCK      LOCK     {'name': 'a', 'session_id': 1}
+            GET    /v1/namespaces/_/locks             LOCK      READ
+            GET    /v1/namespaces/_/locks/holder?name=a LOCK      READ
+            GET    /v1/namespaces/_/locks/watch?name=a&waitMillis=1 LOCK      READ
+            GET    /v1/namespaces/_/keys              KV_READ   READ
+            GET    /v1/namespaces/_/keys/value?key=a  KV_READ   READ
+            GET    /v1/namespaces/_/keys/watch?afterRevision=1 KV_READ   READ
+            PUT    /v1/namespaces/_/keys/value        KV_WRITE  WRITE_KEYS {'key': 'a'}
+            DELETE /v1/namespaces/_/keys/value?key=a  KV_WRITE  WRITE_KEYS
+            POST   /v1/namespaces/_/keys/transaction  KV_WRITE  WRITE_KEYS {'writes': [{'key': 'a'}]}
             GET    /v1/whoami                         NOTHING   LOOK
             POST   /v1/grants                         ADMIN     GRANT    {'who': 'jwt:ana'}
             GET    /v1/grants                         ADMIN     READ
@@ -123,8 +137,8 @@ class RoutePermissionsClusterTest {
     @Test
     void eachRouteServesOnlyCallersWithItsPermission(@TempDir Path directory) throws Exception {
         Path operators = Files.writeString(directory.resolve("operators"), "root " + AuthFixtures.hash("root"));
-        String settings =
-                "auth: {mode: closed, operators: " + operators + "}\neureka: {enabled: true}\nconsul: {enabled: true}";
+        String settings = "auth: {mode: closed, operators: " + operators
+                + "}\neureka: {enabled: true}\nconsul: {enabled: true}\nkv: {enabled: true}";
         List<String[]> rows = TABLE.replace("SERVICE", "/v1/namespaces/_/services/_")
                 .lines()
                 .map(line -> line.split(" +", 5))
@@ -157,6 +171,7 @@ class RoutePermissionsClusterTest {
 
     private void tryAllCallers(ClusterHttpClient http, String[] row) throws Exception {
         String path = row[1].replaceFirst("^/(heartbeat|deregister)/_", "/$1/orders:10.0.0.7:1")
+                .replace("sessions/_", "sessions/1")
                 .replace("_", "orders")
                 .replace("FILE", "index.html");
         String body = row.length > 4

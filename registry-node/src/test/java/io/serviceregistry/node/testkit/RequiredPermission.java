@@ -20,7 +20,12 @@ public enum RequiredPermission {
     DISCOVER,
     REGISTER,
     OPERATE,
-    ADMIN;
+    ADMIN,
+    LOCK,
+    KV_READ,
+    KV_WRITE,
+    /** REGISTER or LOCK, because a lease may belong to an instance or a session. */
+    RENEW;
 
     /** The authorization outcome of a call. */
     public enum Verdict {
@@ -56,7 +61,9 @@ public enum RequiredPermission {
     }
 
     private boolean is(AccessVerb verb) {
-        return verb.name().equals(name());
+        return this == RENEW
+                ? verb == AccessVerb.REGISTER || verb == AccessVerb.LOCK
+                : verb.name().equals(name());
     }
 
     private static AccessRule[] rules(Predicate<AccessVerb> wanted) {

@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
+import io.serviceregistry.node.api.error.KeyValueDisabledException;
 import io.serviceregistry.node.api.error.NoSuchMemberException;
 import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.NotServingException;
@@ -83,6 +84,17 @@ class GrpcErrorMapperTest {
         "SERVICE_NOT_HELD, FAILED_PRECONDITION, not_applied, -1",
         "CHECK_NOT_FOUND, NOT_FOUND, not_applied, -1",
         "PROBE_REFUSED, FAILED_PRECONDITION, not_applied, -1",
+        "SESSION_NOT_FOUND, NOT_FOUND, not_applied, -1",
+        "TOO_MANY_SESSIONS, RESOURCE_EXHAUSTED, not_applied, -1",
+        "TOO_MANY_LOCK_WAITERS, RESOURCE_EXHAUSTED, not_applied, -1",
+        "TOO_MANY_LOCKS, RESOURCE_EXHAUSTED, not_applied, -1",
+        "SESSION_FULL, RESOURCE_EXHAUSTED, not_applied, -1",
+        "LOCK_NOT_HELD, FAILED_PRECONDITION, not_applied, -1",
+        "CONDITION_FAILED, ABORTED, not_applied, -1",
+        "KV_STORE_FULL, RESOURCE_EXHAUSTED, not_applied, -1",
+        "TOO_MANY_KEYS, RESOURCE_EXHAUSTED, not_applied, -1",
+        "VALUE_TOO_LARGE, INVALID_ARGUMENT, not_applied, -1",
+        "KV_DISABLED, FAILED_PRECONDITION, not_applied, -1",
         "TOO_MANY_OVERRIDES, RESOURCE_EXHAUSTED, not_applied, -1",
         "FEATURE_LEVEL_TOO_LOW, FAILED_PRECONDITION, not_applied, -1",
         "INTERNAL, INTERNAL, indeterminate, -1"
@@ -187,6 +199,7 @@ class GrpcErrorMapperTest {
         List<Throwable> failures = new ArrayList<>(List.of(
                 new FieldValidationException("service", "", "1..255 bytes"),
                 new InvalidPageTokenException("namespace"),
+                new KeyValueDisabledException(),
                 new NoSuchMemberException("node_id n9: no such member"),
                 new MembershipRejectedException("n1 is the only member"),
                 new NoSuchInstanceException(InstanceKey.of("default", "payments", "i-1")),
