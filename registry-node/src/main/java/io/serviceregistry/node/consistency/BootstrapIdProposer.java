@@ -15,19 +15,13 @@ import java.util.function.Supplier;
  * <p>The id is the wall-clock time in microseconds. A later cluster therefore grants higher lease ids than an earlier one has reached, so
  * even a client that cannot compare bootstrap ids finds that its old lease is unknown.
  */
-public final class BootstrapIdProposer implements LeaderTask {
+public record BootstrapIdProposer(Clock clock) implements LeaderTask {
     /**
      * Upper bound of the id, reached in the year 2112. A wrong clock must not push lease ids past 2^53, where JSON parsers round numbers.
      */
     private static final long MAX_BOOTSTRAP_ID = 1L << 52;
 
     private static final int MICROS_PER_MILLI = 1_000;
-
-    private final Clock clock;
-
-    public BootstrapIdProposer(Clock clock) {
-        this.clock = clock;
-    }
 
     @Override
     public void beginTerm(long term, Supplier<CatalogView> current) {}

@@ -66,19 +66,19 @@ public final class LocalStateVerifier implements StateVerifier {
         }
     }
 
-    private void evaluate(DigestComparison agreement) {
+    private void evaluate(DigestComparison comparison) {
         OptionalLong recorded = digests.at(comparedIndex);
         Long own = recorded.isPresent() ? recorded.getAsLong() : null;
-        switch (agreement.verdict(nodeId, own)) {
+        switch (comparison.verdict(nodeId, own)) {
             case RIGHT -> {
                 agreedIndex = comparedIndex;
                 setDivergence(null);
             }
             case WRONG -> {
-                NodeDigestStatus status = agreement.find(nodeId);
+                NodeDigestStatus status = comparison.find(nodeId);
                 Long reported = status == null ? null : status.digest();
                 setDivergence(
-                        new DigestMismatch(comparedIndex, own == null ? reported : own, agreement.majorityDigest()));
+                        new DigestMismatch(comparedIndex, own == null ? reported : own, comparison.majorityDigest()));
             }
             case OPEN -> {}
         }

@@ -34,7 +34,6 @@ public final class Quarantine {
     private volatile @Nullable DigestMismatch divergence;
     private volatile @Nullable RaftHandles raft;
 
-    /** The Raft interfaces through which this node gives up candidacy and leadership. */
     private record RaftHandles(ConsensusView consensus, ConsensusControl control) {}
 
     /**
@@ -60,24 +59,26 @@ public final class Quarantine {
         listener.accept(found);
         executor.execute(() -> {
             found.ifPresentOrElse(
-                    mismatch -> LOG.error(
-                            "This node's state differs from that of the others at log index {}: digest {}, {}."
-                                    + " It rejects client requests until a consistency check passes; see"
-                                    + " docs/operations/runbooks.md#a-nodes-state-differs",
-                            mismatch.logIndex(),
-                            mismatch.digestText(),
-                            mismatch.majorityDigest() == null
-                                    ? "and no digest has a majority"
-                                    : "the majority has " + mismatch.majorityDigestText()),
+                    Quarantine::logDivergence,
                     () -> LOG.info("This node's state matches the majority again; serving client requests"));
+
             enforce();
         });
     }
 
-    /**
-     * Updates this node's eligibility for election, and transfers leadership if needed. Called on every change of divergence and once a
-     * second.
-     */
+    private static void logDivergence(DigestMismatch mismatch) {
+        LOG.error(
+                "This node's state differs from that of the others at log index {}: digest {}, {}."
+                        + " It rejects client requests until a consistency check passes; see"
+                        + " docs/operations/runbooks.md#a-nodes-state-differs",
+                mismatch.logIndex(),
+                mismatch.digestText(),
+                mismatch.majorityDigest() == null
+                        ? "and no digest has a majority"
+                        : "the majority has " + mismatch.majorityDigestText());
+    }
+
+    /** Updates this node's eligibility for election, and transfers leadership if needed. Called on each change and once a second. */
     public void enforce() {
         RaftHandles handles = raft;
         if (handles == null) {
@@ -95,10 +96,10 @@ public final class Quarantine {
     }
 
     private void transferLeadership(RaftHandles handles) {
-        DigestComparison agreement = views.current().image().comparison();
-        Long majority = agreement.majorityDigest();
-        Optional<String> successor = agreement.nodes().stream()
-                .filter(standing -> majority != null && Objects.equals(majority, standing.digest()))
+        DigestComparison comparison = views.current().image().comparison();
+        Long majority = comparison.majorityDigest();
+        Optional<String> successor = comparison.nodes().stream()
+                .filter(node -> majority != null && Objects.equals(majority, node.digest()))
                 .map(NodeDigestStatus::nodeId)
                 .filter(nodeId -> !nodeId.equals(handles.consensus().nodeId()))
                 .findFirst();

@@ -30,7 +30,6 @@ public final class ClusterBootstrap {
 
     private ClusterBootstrap() {}
 
-    /** The next step for a node with an empty data directory. */
     public sealed interface Decision {}
 
     /** The node bootstraps the cluster together with the given nodes, which include itself. */
@@ -42,12 +41,7 @@ public final class ClusterBootstrap {
     /** The cluster was bootstrapped without this data directory, so the node must wait to be added. {@code reason} is human-readable. */
     public record AwaitInvitation(String reason) implements Decision {}
 
-    /**
-     * Returns the next step for a node with an empty data directory.
-     *
-     * @param self the state of the new node
-     * @param responses the states of the other nodes that responded
-     */
+    /** Returns the next step for the new node {@code self}, given the states of the other nodes that responded. */
     public static Decision decide(MembershipInfo self, Collection<MembershipInfo> responses) {
         List<MembershipInfo> bootstrapNodes = responses.stream()
                 .filter(other -> other.record().phase() != NodeMembershipPhase.NEW)

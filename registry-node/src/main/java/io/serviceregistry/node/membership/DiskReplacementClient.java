@@ -16,7 +16,6 @@ public interface DiskReplacementClient {
      */
     record Request(String nodeId, String incarnation, boolean confirmed) {}
 
-    /** The response to a node's request to be replaced. */
     sealed interface Response {}
 
     /** The called node is a follower, and redirects the caller to the given leader. */

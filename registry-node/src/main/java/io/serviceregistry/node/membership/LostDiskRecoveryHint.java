@@ -11,12 +11,7 @@ public final class LostDiskRecoveryHint {
 
     private LostDiskRecoveryHint() {}
 
-    /**
-     * Returns the advice for the operator, or an empty string if the node only has to wait.
-     *
-     * @param self the state of the waiting node
-     * @param others the states of the other nodes that responded
-     */
+    /** Returns the advice for the operator, given the states of the other nodes that responded, or "" if the node only has to wait. */
     public static String of(MembershipInfo self, Collection<MembershipInfo> others) {
         if (self.record().isRestored()) {
             return "";

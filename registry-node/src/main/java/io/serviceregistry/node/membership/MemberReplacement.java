@@ -25,7 +25,6 @@ import org.slf4j.LoggerFactory;
 record MemberReplacement(MembershipChanger changes, String nodeId) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberReplacement.class);
 
-    /** The progress of the replacement of a member's lost disk. */
     enum Progress {
         /** The node is a voter, and its data directory is empty. */
         LOST,
@@ -37,11 +36,6 @@ record MemberReplacement(MembershipChanger changes, String nodeId) {
 
     /** The state of the member to replace, as determined by {@link #inspect}. */
     record Inspection(ClusterMember member, String incarnation, Progress stage, List<ClusterMember> voters) {}
-
-    /** Performs the remaining steps of the replacement. Fails as {@link MembershipChanger#replace} specifies. */
-    CompletableFuture<Void> run() {
-        return inspect().thenCompose(this::resume);
-    }
 
     /** Determines the progress of the replacement and checks its preconditions, without changing anything. */
     CompletableFuture<Inspection> inspect() {
@@ -86,13 +80,9 @@ record MemberReplacement(MembershipChanger changes, String nodeId) {
 
     /** Returns true for a bootstrap node that has not finished its first start. Its directory is empty too, but it has lost nothing. */
     private boolean isBootstrapNode(MembershipRecord record) {
+        MembershipRecord own = changes.membership().info().record();
         return record.phase() == NodeMembershipPhase.NEW
-                && record.incarnation()
-                        .equals(changes.membership()
-                                .info()
-                                .record()
-                                .bootstrapNodes()
-                                .get(nodeId));
+                && record.incarnation().equals(own.bootstrapNodes().get(nodeId));
     }
 
     /**

@@ -95,7 +95,8 @@ public record MembershipChanger(
 
     @Override
     public CompletableFuture<Void> replace(String nodeId) {
-        return new MemberReplacement(this, nodeId).run();
+        MemberReplacement replacement = new MemberReplacement(this, nodeId);
+        return replacement.inspect().thenCompose(replacement::resume);
     }
 
     @Override
@@ -154,12 +155,9 @@ public record MembershipChanger(
 
     private CompletableFuture<Void> invite(ClusterMember member, Candidate candidate, boolean replacement) {
         MembershipClient node = clients.create(Map.of(member.id(), member.peer()));
-        return node.invite(
-                        member.id(),
-                        candidate.info().record().incarnation(),
-                        membership.info().record().bootstrapNodes(),
-                        replacement,
-                        REQUEST_TIMEOUT)
+        String incarnation = candidate.info().record().incarnation();
+        var bootstrapNodes = membership.info().record().bootstrapNodes();
+        return node.invite(member.id(), incarnation, bootstrapNodes, replacement, REQUEST_TIMEOUT)
                 .whenComplete((done, failure) -> node.close())
                 .exceptionallyCompose(
                         failure -> rejected(member.id() + " did not accept the invitation: " + reasonOf(failure)));
@@ -187,8 +185,7 @@ public record MembershipChanger(
             }
             long ofNext = joining
                     + next.stream()
-                            .map(ClusterMember::id)
-                            .filter(responding::contains)
+                            .filter(each -> responding.contains(each.id()))
                             .count();
             if (2 * ofNext <= next.size()) {
                 return rejected(

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
  * node does not respond in time.
  */
 public interface MembershipClient extends AutoCloseable {
-    /** Creates membership clients for nodes at known addresses. */
     interface Factory {
         /** Returns a client for the given peer addresses, keyed by node id. */
         MembershipClient create(Map<String, HostPort> nodes);
@@ -23,7 +22,6 @@ public interface MembershipClient extends AutoCloseable {
     /** Returns the ids of the voters as reported by a node, or an empty list if that node is not the leader. */
     CompletableFuture<List<String>> voters(String nodeId, Duration timeout);
 
-    /** Returns the highest feature level that a node supports. */
     CompletableFuture<Integer> supportedLevel(String nodeId, Duration timeout);
 
     /**

@@ -26,38 +26,27 @@ public record MembershipRecord(
         bootstrapNodes = Collections.unmodifiableSortedMap(new TreeMap<>(bootstrapNodes));
     }
 
-    /** Creates the record of a data directory that is not replacing a lost one. */
     public MembershipRecord(
             String incarnation, NodeMembershipPhase phase, SortedMap<String, String> bootstrapNodes, String restored) {
         this(incarnation, phase, bootstrapNodes, restored, false);
     }
 
-    /** Creates the record of a data directory that was not restored from a backup. */
-    public MembershipRecord(String incarnation, NodeMembershipPhase phase, SortedMap<String, String> bootstrapNodes) {
-        this(incarnation, phase, bootstrapNodes, NOT_RESTORED);
-    }
-
-    /** Returns the record of a data directory that has just been restored from a backup. */
     public static MembershipRecord restored(String incarnation, String fingerprint) {
         return new MembershipRecord(incarnation, NodeMembershipPhase.NEW, new TreeMap<>(), fingerprint);
     }
 
-    /** Returns true if the data directory was restored from a backup. */
     public boolean isRestored() {
         return !restored.equals(NOT_RESTORED);
     }
 
-    /** Returns the record of a newly created data directory. */
     public static MembershipRecord fresh(String incarnation) {
-        return new MembershipRecord(incarnation, NodeMembershipPhase.NEW, new TreeMap<>());
+        return new MembershipRecord(incarnation, NodeMembershipPhase.NEW, new TreeMap<>(), NOT_RESTORED);
     }
 
-    /** Returns a copy for a node that bootstraps the cluster. */
     public MembershipRecord asBootstrapNode(Map<String, String> bootstrapNodes) {
         return new MembershipRecord(incarnation, NodeMembershipPhase.FOUNDER, new TreeMap<>(bootstrapNodes), restored);
     }
 
-    /** Returns a copy for a node that was invited to an existing cluster. */
     public MembershipRecord asJoined(Map<String, String> bootstrapNodes) {
         return new MembershipRecord(
                 incarnation, NodeMembershipPhase.JOINED, new TreeMap<>(bootstrapNodes), restored, replacing);
@@ -67,7 +56,6 @@ public record MembershipRecord(
         return new MembershipRecord(incarnation, phase, bootstrapNodes, restored, replacing);
     }
 
-    /** Returns a copy for a node that was removed from the cluster. */
     public MembershipRecord asRemoved() {
         return new MembershipRecord(incarnation, NodeMembershipPhase.REMOVED, bootstrapNodes, restored);
     }

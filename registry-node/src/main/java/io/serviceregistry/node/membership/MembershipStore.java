@@ -4,7 +4,6 @@ import java.io.IOException;
 
 /** Persistent storage for a node's {@link MembershipRecord}. Thread-safe. */
 public interface MembershipStore {
-    /** Returns the most recently written membership record. */
     MembershipRecord current();
 
     /** Replaces the membership record, which is durable on return. Blocks on disk I/O. */

@@ -6,6 +6,7 @@ import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.membership.address.AddressBookEntry;
+import io.serviceregistry.proto.peer.v1.AddressEntry;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -14,27 +15,25 @@ import java.util.Optional;
 final class AddressEntryMapper {
     private AddressEntryMapper() {}
 
-    static List<io.serviceregistry.proto.peer.v1.AddressEntry> toSchema(Collection<AddressBookEntry> entries) {
+    static List<AddressEntry> toSchema(Collection<AddressBookEntry> entries) {
         return entries.stream().map(AddressEntryMapper::toSchema).toList();
     }
 
-    private static io.serviceregistry.proto.peer.v1.AddressEntry toSchema(AddressBookEntry entry) {
-        var built = io.serviceregistry.proto.peer.v1.AddressEntry.newBuilder()
-                .setNodeId(entry.nodeId())
-                .setGeneration(entry.generation());
+    private static AddressEntry toSchema(AddressBookEntry entry) {
+        var built = AddressEntry.newBuilder().setNodeId(entry.nodeId()).setGeneration(entry.generation());
         entry.addresses().byPort().forEach((port, address) -> built.setField(field(port), address.toString()));
         return built.build();
     }
 
     /** Converts received address entries, and skips invalid ones. */
-    static List<AddressBookEntry> fromSchema(List<io.serviceregistry.proto.peer.v1.AddressEntry> entries) {
+    static List<AddressBookEntry> fromSchema(List<AddressEntry> entries) {
         return entries.stream()
                 .map(AddressEntryMapper::fromSchema)
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private static Optional<AddressBookEntry> fromSchema(io.serviceregistry.proto.peer.v1.AddressEntry entry) {
+    private static Optional<AddressBookEntry> fromSchema(AddressEntry entry) {
         try {
             NodeAddresses addresses = NodeAddresses.parse(port -> (String) entry.getField(field(port)));
             return ClusterConfig.isValidId(entry.getNodeId()) && entry.getGeneration() > 0 && addresses.isComplete()
@@ -46,6 +45,6 @@ final class AddressEntryMapper {
     }
 
     private static FieldDescriptor field(PortType port) {
-        return io.serviceregistry.proto.peer.v1.AddressEntry.getDescriptor().findFieldByName(port.key() + "_address");
+        return AddressEntry.getDescriptor().findFieldByName(port.key() + "_address");
     }
 }

@@ -31,7 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallMultiplexer {
     private record PendingCall(
-            ExchangeRequest request, CompletableFuture<ExchangeResponse> response, ScheduledFuture<?> timeout) {}
+            ExchangeRequest request, CompletableFuture<ExchangeResponse> response, ScheduledFuture<?> timeout) {
+        void fail(Status status) {
+            response.completeExceptionally(status.asRuntimeException());
+        }
+    }
 
     private final PeerChannel link;
     private final EventLoop loop;
@@ -142,12 +146,8 @@ final class CallMultiplexer {
 
         void send(ExchangeRequest request, Duration timeout, CompletableFuture<ExchangeResponse> response) {
             long id = request.getId();
-            pending.put(
-                    id,
-                    new PendingCall(
-                            request,
-                            response,
-                            loop.schedule(() -> timedOut(id), timeout.toNanos(), TimeUnit.NANOSECONDS)));
+            var timer = loop.schedule(() -> timedOut(id), timeout.toNanos(), TimeUnit.NANOSECONDS);
+            pending.put(id, new PendingCall(request, response, timer));
             grpc.sendMessage(request);
         }
 
@@ -191,7 +191,7 @@ final class CallMultiplexer {
                         ? Status.fromCodeValue(response.getError().getCode())
                                 .withDescription(response.getError().getDescription())
                         : Status.INTERNAL.withDescription("the response does not match the request");
-                call.response().completeExceptionally(status.asRuntimeException());
+                call.fail(status);
             }
         }
 
@@ -199,10 +199,7 @@ final class CallMultiplexer {
             PendingCall call = pending.remove(id);
             if (call != null) {
                 retire();
-                call.response()
-                        .completeExceptionally(Status.DEADLINE_EXCEEDED
-                                .withDescription("the peer did not respond in time")
-                                .asRuntimeException());
+                call.fail(Status.DEADLINE_EXCEEDED.withDescription("the peer did not respond in time"));
             }
         }
 
@@ -220,8 +217,7 @@ final class CallMultiplexer {
                     callUnary(call.request(), remaining, call.response());
                 } else {
                     link.onFailure(status);
-                    call.response()
-                            .completeExceptionally((status.isOk() ? Status.INTERNAL : status).asRuntimeException());
+                    call.fail(status.isOk() ? Status.INTERNAL : status);
                 }
             }
         }

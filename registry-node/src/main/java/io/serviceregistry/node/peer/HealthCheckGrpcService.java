@@ -3,9 +3,11 @@ package io.serviceregistry.node.peer;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.health.HealthCheckCoordinator;
+import io.serviceregistry.node.health.HealthCheckerNodeStatus;
 import io.serviceregistry.proto.peer.v1.CheckerServiceGrpc;
 import io.serviceregistry.proto.peer.v1.PulseRequest;
 import io.serviceregistry.proto.peer.v1.PulseResponse;
@@ -28,14 +30,12 @@ public final class HealthCheckGrpcService extends CheckerServiceGrpc.CheckerServ
     @Override
     public void pulse(PulseRequest request, StreamObserver<PulseResponse> observer) {
         if (!PeerResponses.rejectIfOtherCluster(cluster.id(), request.getOrigin(), observer)) {
-            respond(
-                    observer,
-                    checks.checkerStatus(),
-                    pulse -> PulseResponse.newBuilder()
-                            .setServing(pulse.serving())
-                            .setZone(pulse.zone())
-                            .addAllAddresses(pulse.addresses())
-                            .build());
+            Function<HealthCheckerNodeStatus, PulseResponse> toSchema = pulse -> PulseResponse.newBuilder()
+                    .setServing(pulse.serving())
+                    .setZone(pulse.zone())
+                    .addAllAddresses(pulse.addresses())
+                    .build();
+            respond(observer, checks.checkerStatus(), toSchema);
         }
     }
 
@@ -44,13 +44,11 @@ public final class HealthCheckGrpcService extends CheckerServiceGrpc.CheckerServ
         if (!PeerResponses.rejectIfOtherCluster(cluster.id(), request.getOrigin(), observer)) {
             var named = request.getKey();
             InstanceKey key = InstanceKey.of(named.getNamespace(), named.getService(), named.getInstanceId());
-            respond(
-                    observer,
-                    checks.confirm(key, request.getCheck()),
-                    found -> SecondOpinionResponse.newBuilder()
-                            .setStatus(CheckStatus.valueOf("CHECK_STATUS_" + found.health()))
-                            .setOutput(found.output())
-                            .build());
+            Function<ProbeResult, SecondOpinionResponse> toSchema = found -> SecondOpinionResponse.newBuilder()
+                    .setStatus(CheckStatus.valueOf("CHECK_STATUS_" + found.health()))
+                    .setOutput(found.output())
+                    .build();
+            respond(observer, checks.confirm(key, request.getCheck()), toSchema);
         }
     }
 

@@ -35,7 +35,6 @@ public final class MembershipGrpcClient implements MembershipClient {
         this(clusterId, nodeId, nodes, (node, address) -> new PeerChannel(node, address, tls, clock));
     }
 
-    /** Creates a client with a custom connection factory. */
     MembershipGrpcClient(
             String clusterId,
             String nodeId,

@@ -17,10 +17,7 @@ import java.util.Collection;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/**
- * The gRPC service through which other nodes query this node's membership state, invite it, and exchange addresses. Rejects calls from
- * other clusters.
- */
+/** The gRPC service for membership queries, invitations and address gossip from other nodes. Rejects calls from other clusters. */
 public final class MembershipGrpcService extends MembershipServiceGrpc.MembershipServiceImplBase {
 
     private final String clusterId;
@@ -30,8 +27,6 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
     private final int supportedLevel;
 
     /**
-     * Creates the membership service of a node.
-     *
      * @param voters supplies the voters if this node is the leader and no membership change is in progress, and an empty collection
      *     otherwise
      * @param addresses merges received address entries, and returns this node's entries
@@ -55,13 +50,11 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
         if (PeerResponses.rejectIfOtherCluster(clusterId, request.getOrigin(), observer)) {
             return;
         }
-        PeerResponses.send(
-                observer,
-                IntroduceResponse.newBuilder()
-                        .setStanding(MembershipInfoMapper.toSchema(membership.info()))
-                        .addAllVoters(voters.get())
-                        .setSupportedFeatureLevel(supportedLevel)
-                        .build());
+        var response = IntroduceResponse.newBuilder()
+                .setStanding(MembershipInfoMapper.toSchema(membership.info()))
+                .addAllVoters(voters.get())
+                .setSupportedFeatureLevel(supportedLevel);
+        PeerResponses.send(observer, response.build());
     }
 
     @Override
@@ -91,10 +84,7 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
             return;
         }
         Collection<AddressBookEntry> known = addresses.apply(AddressEntryMapper.fromSchema(request.getEntriesList()));
-        PeerResponses.send(
-                observer,
-                ExchangeAddressesResponse.newBuilder()
-                        .addAllEntries(AddressEntryMapper.toSchema(known))
-                        .build());
+        var response = ExchangeAddressesResponse.newBuilder().addAllEntries(AddressEntryMapper.toSchema(known));
+        PeerResponses.send(observer, response.build());
     }
 }

@@ -5,6 +5,7 @@ import io.serviceregistry.node.membership.MembershipRecord;
 import io.serviceregistry.node.membership.NodeMembershipPhase;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.proto.peer.v1.MembershipPhase;
+import io.serviceregistry.proto.peer.v1.Standing;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,8 +19,8 @@ final class MembershipInfoMapper {
 
     private MembershipInfoMapper() {}
 
-    static io.serviceregistry.proto.peer.v1.Standing toSchema(MembershipInfo info) {
-        return io.serviceregistry.proto.peer.v1.Standing.newBuilder()
+    static Standing toSchema(MembershipInfo info) {
+        return Standing.newBuilder()
                 .setNodeId(info.nodeId())
                 .setIncarnation(info.record().incarnation())
                 .setPhase(ProtoEnumMapper.of(TO_SCHEMA, info.record().phase()))
@@ -30,12 +31,10 @@ final class MembershipInfoMapper {
     }
 
     /** Converts a received membership state. Throws if this version does not support its phase, since no decision may be based on it. */
-    static MembershipInfo fromSchema(io.serviceregistry.proto.peer.v1.Standing info) {
+    static MembershipInfo fromSchema(Standing info) {
         NodeMembershipPhase phase = ProtoEnumMapper.of(FROM_SCHEMA, info.getPhase());
-        return MembershipInfo.of(
-                info.getNodeId(),
-                info.getConfiguredList(),
-                new MembershipRecord(
-                        info.getIncarnation(), phase, new TreeMap<>(info.getFoundersMap()), info.getRestored()));
+        var record = new MembershipRecord(
+                info.getIncarnation(), phase, new TreeMap<>(info.getFoundersMap()), info.getRestored());
+        return MembershipInfo.of(info.getNodeId(), info.getConfiguredList(), record);
     }
 }

@@ -18,10 +18,7 @@ import java.util.function.Function;
  * control therefore stops its requests.
  */
 final class MultiplexedServerStream implements StreamObserver<ExchangeRequest> {
-    /**
-     * Maximum number of requests in progress per stream. Exceeds the 100 batches that a follower sends to a stalled leader before the first
-     * one times out.
-     */
+    /** Maximum requests in progress per stream. A follower sends a stalled leader 100 batches before the first one times out. */
     static final int MAX_PENDING = 128;
 
     private final ServerCallStreamObserver<ExchangeResponse> responses;

@@ -141,10 +141,7 @@ final class PeerChannel {
         channel.shutdownNow();
     }
 
-    /**
-     * Retires the streams whenever the channel leaves READY: if its connection breaks, gets a GOAWAY because of its age, or is dropped as
-     * unresponsive.
-     */
+    /** Retires the streams if the channel leaves READY: its connection broke, got a GOAWAY for its age, or became unresponsive. */
     private void followState(ConnectivityState state) {
         if (state != ConnectivityState.SHUTDOWN) {
             channel.notifyWhenStateChanged(state, () -> {

@@ -51,7 +51,6 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
         this.clock = clock;
     }
 
-    /** Returns a client for the members of the given cluster. */
     public static PeerGrpcClient of(ClusterTopology cluster, String nodeId, NodeTls tls, Clock clock) {
         return new PeerGrpcClient(cluster.id(), nodeId, id -> cluster.find(id).map(ClusterMember::peer), tls, clock);
     }
@@ -76,10 +75,8 @@ public final class PeerGrpcClient implements PeerTransport, PeerStatusSource, Pe
 
     @Override
     public CompletableFuture<Long> currentTerm(String nodeId, Duration timeout) {
-        return exchange(
-                        nodeId,
-                        ExchangeRequest.newBuilder().setCurrentTerm(CurrentTermRequest.getDefaultInstance()),
-                        timeout)
+        var request = ExchangeRequest.newBuilder().setCurrentTerm(CurrentTermRequest.getDefaultInstance());
+        return exchange(nodeId, request, timeout)
                 .thenApply(response -> response.getCurrentTerm().getTerm());
     }
 

@@ -12,6 +12,7 @@ import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedCommand;
 import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
+import io.serviceregistry.node.replication.PeerTransport.ReadIndexResult;
 import io.serviceregistry.proto.peer.v1.CurrentTermRequest;
 import io.serviceregistry.proto.peer.v1.CurrentTermResponse;
 import io.serviceregistry.proto.peer.v1.ExchangeError;
@@ -30,8 +31,10 @@ import io.serviceregistry.proto.peer.v1.StateDigestResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,11 +43,22 @@ import org.slf4j.LoggerFactory;
 public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(PeerGrpcService.class);
 
+    /** Submits a follower's command to the leader's write path. Thread-safe and non-blocking; the future never fails. */
+    public interface ForwardedWriteHandler {
+        CompletableFuture<ForwardedOutcome> submitForwarded(ForwardedCommand command);
+    }
+
+    /** Serves the linearizable reads of followers on the leader. Thread-safe and non-blocking. */
+    public interface ReadIndexProvider {
+        /** Returns the read index for a follower, which must have read {@code term} after the last of its pending reads arrived. */
+        CompletableFuture<ReadIndexResult> readIndex(String callerNodeId, long term);
+    }
+
     private final ClusterTopology cluster;
     private final ConsensusView consensus;
     private final ForwardedWriteHandler writes;
     private final ReadIndexProvider readIndexes;
-    private final StateDigestSource digests;
+    private final LongFunction<OptionalLong> digests;
     private final Supplier<NodeStatusReport> ownStatus;
     private final ResponseHeaderMapper headers;
 
@@ -53,7 +67,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
             ConsensusView consensus,
             ForwardedWriteHandler writes,
             ReadIndexProvider readIndexes,
-            StateDigestSource digests,
+            LongFunction<OptionalLong> digests,
             Supplier<NodeStatusReport> ownStatus) {
         this.cluster = cluster;
         this.consensus = consensus;
@@ -95,7 +109,7 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     public void stateDigest(StateDigestRequest request, StreamObserver<StateDigestResponse> observer) {
         if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
             StateDigestResponse.Builder response = StateDigestResponse.newBuilder();
-            digests.at(request.getLogIndex()).ifPresent(response::setDigest);
+            digests.apply(request.getLogIndex()).ifPresent(response::setDigest);
             PeerResponses.send(observer, response.build());
         }
     }
@@ -103,18 +117,13 @@ public final class PeerGrpcService extends PeerServiceGrpc.PeerServiceImplBase {
     @Override
     public void peerStatus(PeerStatusRequest request, StreamObserver<PeerStatusResponse> observer) {
         if (!rejectIfOtherCluster(request.getOrigin(), observer)) {
+            var status = NodeStatusMapper.toSchema(ownStatus.get(), headers);
             PeerResponses.send(
-                    observer,
-                    PeerStatusResponse.newBuilder()
-                            .setStatus(NodeStatusMapper.toSchema(ownStatus.get(), headers))
-                            .build());
+                    observer, PeerStatusResponse.newBuilder().setStatus(status).build());
         }
     }
 
-    /**
-     * Executes one request from a stream. The future never completes exceptionally. Only the outer origin has been checked against the
-     * certificate.
-     */
+    /** Executes one request of a stream; the future never fails. Only the outer origin has been checked against the certificate. */
     private CompletableFuture<ExchangeResponse> execute(ExchangeRequest request) {
         ExchangeResponse.Builder response = ExchangeResponse.newBuilder().setId(request.getId());
         CompletableFuture<ExchangeResponse.Builder> result = switch (request.getRequestCase()) {

@@ -10,6 +10,7 @@ import io.serviceregistry.node.replication.PeerTransport.ForwardedOutcome;
 import io.serviceregistry.node.replication.PeerTransport.ReadIndexResult;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.proto.peer.v1.Applied;
+import io.serviceregistry.proto.peer.v1.Lane;
 import io.serviceregistry.proto.peer.v1.NotProposed;
 import io.serviceregistry.proto.peer.v1.ReadIndexResponse;
 import java.time.Duration;
@@ -34,8 +35,7 @@ final class PeerMessageMapper {
     }
 
     static io.serviceregistry.proto.peer.v1.ForwardedOutcome toSchema(ForwardedOutcome outcome) {
-        io.serviceregistry.proto.peer.v1.ForwardedOutcome.Builder mapped =
-                io.serviceregistry.proto.peer.v1.ForwardedOutcome.newBuilder();
+        var mapped = io.serviceregistry.proto.peer.v1.ForwardedOutcome.newBuilder();
         CommandResult result = outcome.result();
         Reason notProposed = outcome.notProposed();
         if (result != null) {
@@ -54,15 +54,14 @@ final class PeerMessageMapper {
         };
     }
 
-    static ReadIndexResponse toSchema(ReadIndexResult answer) {
-        if (answer instanceof ReadIndexResult.Index index) {
-            return ReadIndexResponse.newBuilder()
-                    .setCommitIndex(index.commitIndex())
-                    .build();
+    static ReadIndexResponse toSchema(ReadIndexResult result) {
+        ReadIndexResponse.Builder response = ReadIndexResponse.newBuilder();
+        if (result instanceof ReadIndexResult.Index index) {
+            return response.setCommitIndex(index.commitIndex()).build();
         }
-        return answer instanceof ReadIndexResult.UseLogBarrier
-                ? ReadIndexResponse.newBuilder().setUseLogBarrier(true).build()
-                : ReadIndexResponse.newBuilder().setRetry(true).build();
+        return result instanceof ReadIndexResult.UseLogBarrier
+                ? response.setUseLogBarrier(true).build()
+                : response.setRetry(true).build();
     }
 
     static ReadIndexResult fromSchema(ReadIndexResponse response) {
@@ -111,18 +110,18 @@ final class PeerMessageMapper {
         };
     }
 
-    private static io.serviceregistry.proto.peer.v1.Lane lane(WritePriority lane) {
+    private static Lane lane(WritePriority lane) {
         return switch (lane) {
-            case RENEWAL -> io.serviceregistry.proto.peer.v1.Lane.LANE_RENEWAL;
-            case LEAVE -> io.serviceregistry.proto.peer.v1.Lane.LANE_LEAVE;
-            case READ -> io.serviceregistry.proto.peer.v1.Lane.LANE_READ;
-            case REGISTRATION -> io.serviceregistry.proto.peer.v1.Lane.LANE_REGISTRATION;
-            case KEY_VALUE -> io.serviceregistry.proto.peer.v1.Lane.LANE_KEY_VALUE;
+            case RENEWAL -> Lane.LANE_RENEWAL;
+            case LEAVE -> Lane.LANE_LEAVE;
+            case READ -> Lane.LANE_READ;
+            case REGISTRATION -> Lane.LANE_REGISTRATION;
+            case KEY_VALUE -> Lane.LANE_KEY_VALUE;
             case DUTY -> throw new IllegalArgumentException("lane: DUTY (expected: one that is forwarded)");
         };
     }
 
-    private static WritePriority lane(io.serviceregistry.proto.peer.v1.Lane lane) {
+    private static WritePriority lane(Lane lane) {
         return switch (lane) {
             case LANE_RENEWAL -> WritePriority.RENEWAL;
             case LANE_LEAVE -> WritePriority.LEAVE;

@@ -26,11 +26,8 @@ public final class PeerServer implements ProtocolServer {
     /** Creates the server without binding its port. */
     public PeerServer(String nodeId, ListenerSettings listener, List<BindableService> services) {
         this.listener = listener;
-        this.server = GrpcTlsNegotiator.server(
-                        GrpcTransport.FOR_PEERS,
-                        listener,
-                        ReloadingSslContext.forNodes(listener.tls()),
-                        UnaryOperator.identity())
+        var context = ReloadingSslContext.forNodes(listener.tls());
+        this.server = GrpcTlsNegotiator.server(GrpcTransport.FOR_PEERS, listener, context, UnaryOperator.identity())
                 .intercept(new RecipientCheckInterceptor(nodeId))
                 .intercept(new SenderIdentityInterceptor(listener.tls()))
                 .directExecutor() // no handler blocks, and every linearizable read waits for a term request

@@ -14,15 +14,9 @@ import io.serviceregistry.node.net.tls.NodeTls;
  * else identifies the responding node, and its term would count towards the majority of a linearizable read in place of another node's.
  * Calls from older versions have no recipient header, and are accepted.
  */
-final class RecipientCheckInterceptor implements ServerInterceptor {
+record RecipientCheckInterceptor(String nodeId) implements ServerInterceptor {
     private static final Metadata.Key<String> RECIPIENT =
             Metadata.Key.of("registry-recipient", Metadata.ASCII_STRING_MARSHALLER);
-
-    private final String nodeId;
-
-    RecipientCheckInterceptor(String nodeId) {
-        this.nodeId = nodeId;
-    }
 
     /** Returns an interceptor that adds the recipient's node id, or {@link NodeTls#ANY_NODE}, to every call of a channel. */
     static ClientInterceptor addressedTo(String nodeId) {

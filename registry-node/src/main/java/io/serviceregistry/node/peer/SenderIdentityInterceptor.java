@@ -14,16 +14,8 @@ import io.serviceregistry.proto.peer.v1.Origin;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 
-/**
- * Rejects a peer request whose origin node id does not match the TLS certificate of the connection. A request without an {@link Origin}
- * matches no node.
- */
-final class SenderIdentityInterceptor implements ServerInterceptor {
-    private final NodeTls tls;
-
-    SenderIdentityInterceptor(NodeTls tls) {
-        this.tls = tls;
-    }
+/** Rejects a peer request whose {@link Origin} is missing, or names a node other than the one in the connection's TLS certificate. */
+record SenderIdentityInterceptor(NodeTls tls) implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

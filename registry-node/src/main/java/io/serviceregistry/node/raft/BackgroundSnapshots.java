@@ -69,7 +69,6 @@ final class BackgroundSnapshots {
     private volatile boolean suspended;
     private volatile int suspensions;
 
-    /** Registry time of the newest durable snapshot in milliseconds, or 0 if there is none. */
     private final AtomicLong durableTimeMillis = new AtomicLong();
 
     private volatile long lastWriteNanos;
@@ -78,8 +77,6 @@ final class BackgroundSnapshots {
     private final AtomicLong durableIndex = new AtomicLong(-1);
 
     /**
-     * Creates an instance that takes snapshots at the thresholds of {@code settings}.
-     *
      * @param writer runs one task at a time, off the apply thread
      * @param onDurable called on the writer thread when a snapshot is durable
      */

@@ -7,13 +7,8 @@ import io.serviceregistry.node.core.command.LogEntry;
  * unchanged. Called on the apply thread.
  */
 interface LogEntryTransformer {
-    /** Leaves entries unchanged. Used in production. */
     LogEntryTransformer IDENTITY = (term, entry) -> entry;
 
-    /**
-     * Returns the entry to apply.
-     *
-     * @param term the Raft term of the entry in the log
-     */
+    /** Returns the entry to apply. {@code term} is the Raft term of the entry in the log. */
     LogEntry transform(long term, LogEntry entry);
 }

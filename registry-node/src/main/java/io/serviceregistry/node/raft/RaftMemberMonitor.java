@@ -11,10 +11,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Monitors this node's Raft member, and acts on the verdict of the {@link RaftWatchdog}. Must run once a second, never concurrently, on a
- * dedicated thread.
- */
+/** Acts on the {@link RaftWatchdog}'s verdict about this node's Raft member. Must run once a second, on one dedicated thread. */
 public final class RaftMemberMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMemberMonitor.class);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(500);
@@ -33,8 +30,6 @@ public final class RaftMemberMonitor implements Runnable {
     private boolean wasMember;
 
     /**
-     * Creates a monitor for a member that has been started.
-     *
      * @param others the ids of the other members
      * @param removed queries whether this node was removed; may block for a second
      * @param stopping whether the node is shutting down, in which case a closed member is not an error

@@ -12,7 +12,6 @@ package io.serviceregistry.node.raft;
  */
 public record RaftMemberStatus(
         Phase phase, boolean isLeader, boolean ready, boolean hasLeader, long term, long progress) {
-    /** The lifecycle phase of a Raft member. */
     public enum Phase {
         /** The member is waiting for a leader to add it. It neither votes nor starts elections. */
         WAITING,

@@ -18,10 +18,7 @@ package io.serviceregistry.node.raft;
  * <p>Has no side effects beyond its counters. Confined to one thread.
  */
 public final class RaftWatchdog {
-    /**
-     * Consecutive checks before a closed member is reported. The first leaves time for the component that failed to report a more specific
-     * error.
-     */
+    /** Consecutive checks before a closed member is reported. The delay lets the failed component report a more specific error. */
     static final int CLOSED_CHECKS = 2;
 
     static final int STEP_DOWN_CHECKS = 5;
@@ -38,7 +35,6 @@ public final class RaftWatchdog {
 
     /** The action to take after a watchdog check. */
     public enum Verdict {
-        /** No action is needed. */
         FINE,
         /** Step down, so that another node can become the leader. Returned only once until there is progress. */
         STEP_DOWN,
@@ -57,11 +53,7 @@ public final class RaftWatchdog {
                 && (member.phase() == RaftMemberStatus.Phase.WAITING || member.term() == 0);
     }
 
-    /**
-     * Performs one check, and returns the action to take.
-     *
-     * @param quorumReachable whether this node and the reachable nodes form a majority
-     */
+    /** Performs one check, and returns the action to take. {@code quorumReachable} counts this node towards the majority. */
     public Verdict check(RaftMemberStatus member, boolean quorumReachable) {
         closedChecks = member.phase() == RaftMemberStatus.Phase.CLOSED ? closedChecks + 1 : 0;
         leftOutChecks = needsPeerCheck(member) && quorumReachable ? leftOutChecks + 1 : 0;

@@ -64,7 +64,6 @@ final class RatisAdminRequests {
         this.blockingExecutor = blockingExecutor;
     }
 
-    /** Pauses or resumes elections on this member. */
     CompletableFuture<Void> pauseElections(boolean pause) {
         long call = calls.incrementAndGet();
         LeaderElectionManagementRequest request = pause
@@ -83,11 +82,7 @@ final class RatisAdminRequests {
                 clientId, server.getId(), group, calls.incrementAndGet(), PURGE_TIMEOUT.toMillis(), 1)));
     }
 
-    /**
-     * Transfers leadership, with the outcomes of {@link RatisNode#transferLeadership}.
-     *
-     * @param successor the new leader, or null to step down without choosing one
-     */
+    /** Transfers leadership as {@link RatisNode#transferLeadership} does, or only steps down if {@code successor} is null. */
     CompletableFuture<Void> transferLeadership(@Nullable RaftPeerId successor, Duration timeout) {
         TransferLeadershipRequest request = new TransferLeadershipRequest(
                 clientId, server.getId(), group, calls.incrementAndGet(), successor, timeout.toMillis());
@@ -96,16 +91,12 @@ final class RatisAdminRequests {
 
     /** Changes the voters, with the outcomes of {@link RatisNode#changeVoters}. */
     CompletableFuture<Void> changeVoters(Collection<ClusterMember> present, Collection<ClusterMember> voters) {
-        SetConfigurationRequest request = new SetConfigurationRequest(
-                clientId,
-                server.getId(),
-                group,
-                calls.incrementAndGet(),
-                SetConfigurationRequest.Arguments.newBuilder()
-                        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                        .setServersInCurrentConf(RaftPeerMapper.of(present))
-                        .setServersInNewConf(RaftPeerMapper.of(voters))
-                        .build());
+        var change = SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(RaftPeerMapper.of(present))
+                .setServersInNewConf(RaftPeerMapper.of(voters))
+                .build();
+        var request = new SetConfigurationRequest(clientId, server.getId(), group, calls.incrementAndGet(), change);
         return submit(() -> {
             // A deposed leader also reports "not the leader" for a change that has started. Only a check beforehand is
             // a definite rejection.
@@ -159,10 +150,7 @@ final class RatisAdminRequests {
         });
     }
 
-    /**
-     * Returns whether the error is one that {@code RaftServerImpl} raises before it starts a request, in {@code checkLeaderState} or
-     * {@code assertLifeCycleState}.
-     */
+    /** Returns whether Ratis raised the error before starting the request ({@code checkLeaderState}, {@code assertLifeCycleState}). */
     private static boolean isNotReadyToLead(Throwable cause) {
         return cause instanceof LeaderNotReadyException
                 || cause instanceof LeaderSteppingDownException

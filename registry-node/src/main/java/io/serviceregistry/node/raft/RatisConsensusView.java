@@ -10,22 +10,12 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /** Exposes this node's Raft state in Ratis: term, role, leader, indexes and voters. */
-final class RatisConsensusView implements ConsensusView {
-    private final RaftServer.Division division;
-    private final RatisStateMachine stateMachine;
-    private final StateVerifier judge;
-    private final String nodeId;
-
-    RatisConsensusView(RaftServer.Division division, RatisStateMachine stateMachine, StateVerifier judge) {
-        this.division = division;
-        this.stateMachine = stateMachine;
-        this.judge = judge;
-        this.nodeId = division.getId().toString();
-    }
+record RatisConsensusView(RaftServer.Division division, RatisStateMachine stateMachine, StateVerifier judge)
+        implements ConsensusView {
 
     @Override
     public String nodeId() {
-        return nodeId;
+        return division.getId().toString();
     }
 
     @Override

@@ -26,11 +26,10 @@ record RatisDiskStatus(RatisNode node, RaftServer.Division division, RatisStateM
         TermIndex last = log.getLastEntryTermIndex();
         long flushed = log.getFlushIndex();
         TermAndVoteFile votes = stateMachine.votes();
-        return new DiskProgress(
-                last == null ? flushed : last.getIndex(),
-                flushed,
-                votes == null ? 0 : votes.writesStarted(),
-                votes == null ? 0 : votes.writesCompleted());
+        long appended = last == null ? flushed : last.getIndex();
+        return votes == null
+                ? new DiskProgress(appended, flushed, 0, 0)
+                : new DiskProgress(appended, flushed, votes.writesStarted(), votes.writesCompleted());
     }
 
     @Override

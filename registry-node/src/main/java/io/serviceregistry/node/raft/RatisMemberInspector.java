@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.RaftConfiguration;
@@ -49,13 +50,10 @@ final class RatisMemberInspector {
         };
         boolean leads = phase == RaftMemberStatus.Phase.MEMBER && info.isLeader();
         long replicated = progress.measure(leads ? RatisDiskStatus.followerIndexes(division) : Map.of());
+        long total = consensus.commitIndex() + consensus.appliedIndex() + replicated;
+        boolean hasLeader = consensus.leaderId().isPresent();
         return new RaftMemberStatus(
-                phase,
-                leads,
-                leads && info.isLeaderReady(),
-                consensus.leaderId().isPresent(),
-                info.getCurrentTerm(),
-                consensus.commitIndex() + consensus.appliedIndex() + replicated);
+                phase, leads, leads && info.isLeaderReady(), hasLeader, info.getCurrentTerm(), total);
     }
 
     List<ClusterMember> members() {
@@ -89,12 +87,9 @@ final class RatisMemberInspector {
     private record KnownMembers(RaftConfiguration configuration, List<ClusterMember> list) {
         static KnownMembers of(RaftConfiguration configuration) {
             Map<String, ClusterMember> all = new TreeMap<>();
-            configuration
-                    .getPreviousPeers()
-                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeerMapper.member(peer)));
-            configuration
-                    .getCurrentPeers()
-                    .forEach(peer -> all.put(peer.getId().toString(), RaftPeerMapper.member(peer)));
+            Stream.concat(configuration.getPreviousPeers().stream(), configuration.getCurrentPeers().stream())
+                    .map(RaftPeerMapper::member)
+                    .forEach(member -> all.put(member.id(), member));
             return new KnownMembers(configuration, List.copyOf(all.values()));
         }
     }

@@ -52,10 +52,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.util.ExitUtils;
 
-/**
- * This node's member of the Raft group. Builds, starts and stops the Ratis server, and exposes it through the replication interfaces.
- * Thread-safe.
- */
+/** This node's member of the Raft group: runs the Ratis server, and exposes it through the replication interfaces. Thread-safe. */
 public final class RatisNode implements ConsensusControl {
     /** Delays of the log purge requests after a snapshot. The second is a retry in case Ratis rejects the first. */
     private static final long[] PURGE_AFTER_MILLIS = {1_000, 10_000};
@@ -88,11 +85,7 @@ public final class RatisNode implements ConsensusControl {
     private final RatisMemberInspector inspector;
     private volatile boolean started;
 
-    /**
-     * Creates the member, which is inactive until {@link #start} is called.
-     *
-     * @throws IOException if the storage cannot be used
-     */
+    /** Creates the member, which is inactive until {@link #start} is called. Throws if the storage cannot be used. */
     public RatisNode(RaftSettings settings, RaftDependencies deps) throws IOException {
         this(
                 settings,
@@ -193,26 +186,18 @@ public final class RatisNode implements ConsensusControl {
         Thread.setDefaultUncaughtExceptionHandler(before);
     }
 
-    /**
-     * Starts the Ratis server and the periodic tasks.
-     *
-     * @throws IOException if the port is in use or the log cannot be read
-     */
+    /** Starts the Ratis server and the periodic tasks. Throws if the port is in use or the log cannot be read. */
     public void start() throws IOException {
         server.start();
         started = true;
         retained.commitToMark();
-        var unused = timer.scheduleWithFixedDelay(
-                () -> snapshotWriter.execute(markUpdater),
-                MARK_INTERVAL_MILLIS,
-                MARK_INTERVAL_MILLIS,
-                TimeUnit.MILLISECONDS);
+        repeat(MARK_INTERVAL_MILLIS, () -> snapshotWriter.execute(markUpdater));
         election.start(timer);
-        var checks = timer.scheduleWithFixedDelay(
-                () -> transport().checkFollowers(division),
-                CHECK_INTERVAL_MILLIS,
-                CHECK_INTERVAL_MILLIS,
-                TimeUnit.MILLISECONDS);
+        repeat(CHECK_INTERVAL_MILLIS, () -> transport().checkFollowers(division));
+    }
+
+    private void repeat(long millis, Runnable task) {
+        var unused = timer.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
     }
 
     private MemberIdTransport transport() {
@@ -224,7 +209,6 @@ public final class RatisNode implements ConsensusControl {
         return division;
     }
 
-    /** Returns the interface for proposing entries to the Raft log. */
     public Replicator replicator() {
         return replicator;
     }
@@ -234,23 +218,17 @@ public final class RatisNode implements ConsensusControl {
         return retained;
     }
 
-    /** Returns this node's view of term, role and leader. */
     public ConsensusView consensus() {
         return consensus;
     }
 
-    /** Returns the status of the disk that holds the Raft log. */
     public MonitoredDisk disk() {
         return disk;
     }
 
     @Override
-    public void setElectable(boolean stands) {
-        if (stands) {
-            eligibility.enable();
-        } else {
-            eligibility.disable();
-        }
+    public void setElectable(boolean electable) {
+        eligibility.setEligible(electable);
     }
 
     /** Returns whether the log may lack entries that this node has acknowledged. */
@@ -340,10 +318,7 @@ public final class RatisNode implements ConsensusControl {
         }
     }
 
-    /**
-     * Stops the member and closes the log. May also be called if the member never started. May hang inside Ratis, so the caller must apply
-     * a timeout.
-     */
+    /** Stops the member, if it has started, and closes the log. May hang inside Ratis, so the caller must apply a timeout. */
     public void close() throws IOException {
         election.stop();
         snapshots.stop();

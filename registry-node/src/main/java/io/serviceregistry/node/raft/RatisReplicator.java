@@ -85,15 +85,14 @@ final class RatisReplicator implements Replicator {
         }
         RaftException rejection = reply == null ? null : reply.getException();
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        RuntimeException error;
         if (pending.isAppended()) {
-            pending.results()
-                    .completeExceptionally(
-                            new IndeterminateOutcomeException("leadership was lost before the entry was committed: "
-                                    + (rejection == null ? cause : rejection)));
+            error = new IndeterminateOutcomeException(
+                    "leadership was lost before the entry was committed: " + (rejection == null ? cause : rejection));
         } else {
             boolean full = rejection instanceof ResourceUnavailableException;
-            pending.results()
-                    .completeExceptionally(new NotProposedException(full ? Reason.OVERLOADED : Reason.NOT_LEADER));
+            error = new NotProposedException(full ? Reason.OVERLOADED : Reason.NOT_LEADER);
         }
+        pending.results().completeExceptionally(error);
     }
 }

@@ -239,12 +239,9 @@ final class RatisStateMachine extends BaseStateMachine implements LogReadFailure
                 logged.getTerm(), entries.read(data.asReadOnlyByteBuffer(), own == null ? null : own.entry()));
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
         acknowledged.raise(logged.getTerm(), logged.getIndex());
-        StateImage image = applier.apply(
-                logged.getTerm(),
-                logged.getIndex(),
-                entry,
-                own == null ? null : own.results(),
-                isCommitted(logged.getIndex() + 1));
+        var results = own == null ? null : own.results();
+        long index = logged.getIndex();
+        StateImage image = applier.apply(logged.getTerm(), index, entry, results, isCommitted(index + 1));
         snapshots.onApplied(image, entry.commands().size(), data.size());
     }
 

@@ -25,7 +25,6 @@ public final class AddressBook {
     private final AddressBookStore store;
     private volatile SortedMap<String, AddressBookEntry> entries;
 
-    /** Creates the address book of a node, with the entries loaded from the store. */
     public AddressBook(String self, AddressBookStore store) {
         this.self = self;
         this.store = store;

@@ -3,11 +3,7 @@ package io.serviceregistry.node.membership.address;
 import io.serviceregistry.node.config.cluster.NodeAddresses;
 import java.util.Comparator;
 
-/**
- * The announced addresses of a node.
- *
- * @param generation the version of the entry, starting at 1; a later announcement for the same node has a higher one
- */
+/** The announced addresses of a node. {@code generation} starts at 1, and is higher in each later announcement for the same node. */
 public record AddressBookEntry(String nodeId, long generation, NodeAddresses addresses) {
     private static final Comparator<AddressBookEntry> BY_AGE =
             Comparator.comparingLong(AddressBookEntry::generation).thenComparing(AddressBookEntry::addresses);

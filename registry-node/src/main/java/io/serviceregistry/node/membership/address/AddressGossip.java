@@ -38,8 +38,6 @@ public final class AddressGossip implements Runnable, AutoCloseable {
     private long round;
 
     /**
-     * Creates the address gossip of a node.
-     *
      * @param sources the member lists whose addresses are contacted
      * @param onChange runs after received entries have changed the address book
      */

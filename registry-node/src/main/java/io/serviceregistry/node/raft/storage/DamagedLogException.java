@@ -5,8 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Thrown if the Raft files are damaged and the node cannot safely repair them itself. The message names the file and the problem. */
 public final class DamagedLogException extends IOException {
-    private static final long serialVersionUID = 1;
-
     DamagedLogException(String message) {
         super(message);
     }

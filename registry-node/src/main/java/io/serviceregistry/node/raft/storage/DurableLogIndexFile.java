@@ -54,11 +54,7 @@ public final class DurableLogIndexFile {
         this.nextCopy = nextCopy;
     }
 
-    /**
-     * Opens the mark file, and creates it with {@link Mark#NONE} if it does not exist.
-     *
-     * @throws DamagedLogException if neither copy is intact
-     */
+    /** Opens the mark file, or creates it with {@link Mark#NONE}. Throws {@link DamagedLogException} if neither copy is intact. */
     public static DurableLogIndexFile open(Path file) throws IOException {
         if (Files.notExists(file)) {
             create(file, Mark.NONE);

@@ -13,16 +13,8 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * <p>Raft never removes such entries, because every later leader has them too. Uncommitted entries may be truncated, so they do not count.
  * Neither does a term that is not yet persisted.
  */
-public final class DurableLogIndexUpdater implements Runnable {
-    private final DurableLogIndexFile lowWater;
-    private final RaftServer.Division division;
-    private final FaultHandler faults;
-
-    public DurableLogIndexUpdater(DurableLogIndexFile lowWater, RaftServer.Division division, FaultHandler faults) {
-        this.lowWater = lowWater;
-        this.division = division;
-        this.faults = faults;
-    }
+public record DurableLogIndexUpdater(DurableLogIndexFile lowWater, RaftServer.Division division, FaultHandler faults)
+        implements Runnable {
 
     @Override
     public void run() {

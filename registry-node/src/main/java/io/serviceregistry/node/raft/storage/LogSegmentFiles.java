@@ -21,11 +21,7 @@ public final class LogSegmentFiles {
     /** Ratis' file names for log segments. The name of an open segment may have a suffix. */
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)(?:\\..*)?|(\\d+)-(\\d+))");
 
-    /**
-     * A log segment file.
-     *
-     * @param last the index of the last entry according to the file name; {@code first - 1} if the segment is open
-     */
+    /** A log segment file. {@code last} is the last index according to the file name, or {@code first - 1} if the segment is open. */
     public record Segment(Path file, long first, long last, boolean open) {}
 
     private LogSegmentFiles() {}

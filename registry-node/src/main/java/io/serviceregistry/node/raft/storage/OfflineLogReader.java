@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/**
- * Reads the retained log of a stopped member for export, starting from the oldest snapshot that it continues. Read-only. Blocks on disk
- * I/O.
- */
+/** Exports the retained log of a stopped member, from the oldest snapshot that it continues. Read-only. Blocks on disk I/O. */
 public final class OfflineLogReader {
     private final String clusterId;
     private final Path current;
@@ -60,10 +57,7 @@ public final class OfflineLogReader {
         return to.finish();
     }
 
-    /**
-     * Returns the oldest snapshot that a log starting at {@code first} continues without a gap. Returns empty if there is none, or if the
-     * log starts at index 0.
-     */
+    /** Returns the oldest snapshot that the log continues without a gap, or empty if there is none or the log starts at index 0. */
     private static Optional<Path> stateBefore(long first, List<Path> newestFirst) {
         List<Path> leading = new ArrayList<>(newestFirst);
         leading.removeIf(file -> first == 0 || SnapshotDirectory.index(file) < first - 1);

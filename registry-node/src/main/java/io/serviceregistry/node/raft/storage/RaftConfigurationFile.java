@@ -1,14 +1,19 @@
 package io.serviceregistry.node.raft.storage;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.serviceregistry.node.storage.file.ChecksummedProperties;
 import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -58,8 +63,7 @@ public final class RaftConfigurationFile {
         if (copied.isPresent() && !copied.equals(read(file))) {
             write(file, copied.get());
             repairs.record(
-                    StorageRepairRecorder.Kind.METADATA,
-                    "Restored the damaged or missing file " + file + " from " + copy.getFileName());
+                    Kind.METADATA, "Restored the damaged or missing file " + file + " from " + copy.getFileName());
         }
         completeInstall();
         Optional<LogEntryProto> stored = read(file);
@@ -68,9 +72,7 @@ public final class RaftConfigurationFile {
         }
         if (stored.isPresent() && !stored.equals(copied)) {
             if (copied.isEmpty() && !isCopyOutdated && Files.exists(copy)) {
-                repairs.record(
-                        StorageRepairRecorder.Kind.METADATA,
-                        "Restored the damaged file " + copy + " from " + file.getFileName());
+                repairs.record(Kind.METADATA, "Restored the damaged file " + copy + " from " + file.getFileName());
             }
             writeCopy(stored.get());
         }
@@ -102,10 +104,7 @@ public final class RaftConfigurationFile {
         write(received, configuration);
     }
 
-    /**
-     * Repairs the file after Ratis has tried to write {@code configuration}. On return, the file durably holds that configuration or a
-     * later one.
-     */
+    /** Repairs the file after Ratis has tried to write it. On return, it durably holds {@code configuration} or a later one. */
     public synchronized void afterWrite(LogEntryProto configuration) throws IOException {
         LogEntryProto expected =
                 newest == null || configuration.getIndex() >= newest.getIndex() ? configuration : newest;
@@ -150,13 +149,7 @@ public final class RaftConfigurationFile {
 
     private void write(Path target, LogEntryProto configuration) throws IOException {
         Path temporary = file.resolveSibling("raft-meta.conf.new"); // Ratis uses .tmp
-        Files.write(
-                temporary,
-                configuration.toByteArray(),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.SYNC);
+        Files.write(temporary, configuration.toByteArray(), CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         DurableFiles.fsyncParent(target);
     }

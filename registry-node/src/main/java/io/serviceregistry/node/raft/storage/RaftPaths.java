@@ -18,7 +18,6 @@ public final class RaftPaths {
         return StorageRecovery.siblingFile(storageDir, "low-water-mark");
     }
 
-    /** Returns the directory in which Ratis stores the log and the snapshots of a cluster. */
     static Path groupDirectory(Path storageDir, String clusterId) {
         return storageDir.resolve(groupUuid(clusterId).toString());
     }

@@ -63,16 +63,14 @@ public final class SnapshotDirectory implements StateMachineStorage {
 
     /** Finds the newest snapshot again, after Ratis has replaced the directory. */
     public void reload() throws IOException {
-        List<SnapshotPath> found = find();
-        latest = found.isEmpty() ? null : found.get(0).toInfo(onSend);
+        List<SnapshotPath> found = find(opened());
+        latest = found.isEmpty() ? null : new NotifyingSnapshotInfo(found.get(0), onSend);
     }
 
-    /** Returns the path of the snapshot at a log position. */
     public Path file(TermIndex position) {
         return opened().resolve(name(position));
     }
 
-    /** Returns the file name of the snapshot at a log position. */
     static String name(TermIndex position) {
         return "snapshot." + position.getTerm() + '_' + position.getIndex();
     }
@@ -81,7 +79,7 @@ public final class SnapshotDirectory implements StateMachineStorage {
     public synchronized void onWritten(TermIndex position) {
         SnapshotInfo before = latest;
         if (before == null || before.getIndex() < position.getIndex()) {
-            latest = new SnapshotPath(file(position), position).toInfo(onSend);
+            latest = new NotifyingSnapshotInfo(new SnapshotPath(file(position), position), onSend);
         }
     }
 
@@ -100,7 +98,7 @@ public final class SnapshotDirectory implements StateMachineStorage {
     }
 
     public void retainNewest(int count) throws IOException {
-        List<SnapshotPath> found = find();
+        List<SnapshotPath> found = find(opened());
         for (SnapshotPath old : found.subList(Math.min(count, found.size()), found.size())) {
             Files.deleteIfExists(old.file());
         }
@@ -138,10 +136,6 @@ public final class SnapshotDirectory implements StateMachineStorage {
         return find(directory).stream().map(SnapshotPath::file).toList();
     }
 
-    private List<SnapshotPath> find() throws IOException {
-        return find(opened());
-    }
-
     private static List<SnapshotPath> find(Path directory) throws IOException {
         List<SnapshotPath> found = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
@@ -165,11 +159,7 @@ public final class SnapshotDirectory implements StateMachineStorage {
         return opened;
     }
 
-    private record SnapshotPath(Path file, TermIndex position) {
-        SnapshotInfo toInfo(Consumer<Path> onSend) {
-            return new NotifyingSnapshotInfo(file, position, onSend);
-        }
-    }
+    private record SnapshotPath(Path file, TermIndex position) {}
 
     /**
      * Describes a snapshot to Ratis, and detects transfers, because Ratis requests the files only to send them. Has no MD5, so Ratis
@@ -179,9 +169,9 @@ public final class SnapshotDirectory implements StateMachineStorage {
         private final Path file;
         private final Consumer<Path> onSend;
 
-        NotifyingSnapshotInfo(Path file, TermIndex position, Consumer<Path> onSend) {
-            super(List.of(new FileInfo(file, null)), position);
-            this.file = file;
+        NotifyingSnapshotInfo(SnapshotPath snapshot, Consumer<Path> onSend) {
+            super(List.of(new FileInfo(snapshot.file(), null)), snapshot.position());
+            this.file = snapshot.file();
             this.onSend = onSend;
         }
 

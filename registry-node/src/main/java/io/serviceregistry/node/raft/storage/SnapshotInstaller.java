@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
+    private static final String DIGESTS = "snapshot.*" + MD5FileUtil.MD5_SUFFIX;
 
     private final Path root;
     private final Path snapshots;
@@ -73,7 +74,7 @@ public final class SnapshotInstaller {
     public synchronized void verify() throws IOException {
         int complete = 0;
         for (Path arrived : matching(received, "snapshot-*")) {
-            List<Path> digests = matching(arrived, "snapshot.*" + MD5FileUtil.MD5_SUFFIX);
+            List<Path> digests = matching(arrived, DIGESTS);
             if (digests.isEmpty()) {
                 FileUtils.deleteFully(arrived);
             }
@@ -101,8 +102,7 @@ public final class SnapshotInstaller {
     public synchronized void deleteObsolete(long index) {
         try {
             for (Path arrived : matching(received, "snapshot-*")) {
-                boolean complete = !matching(arrived, "snapshot.*" + MD5FileUtil.MD5_SUFFIX)
-                        .isEmpty();
+                boolean complete = !matching(arrived, DIGESTS).isEmpty();
                 boolean newer = matching(arrived, "snapshot.*").stream()
                         .anyMatch(file -> SnapshotDirectory.index(file) > index);
                 if (!complete && !newer) {

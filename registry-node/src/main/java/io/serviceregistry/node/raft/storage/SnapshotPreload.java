@@ -75,10 +75,7 @@ public final class SnapshotPreload {
         }
     }
 
-    /**
-     * Returns whether a snapshot is intact, like {@link SnapshotFile#isIntact}. Waits for the preload's checksum instead of computing it
-     * again.
-     */
+    /** Returns whether a snapshot is intact, like {@link SnapshotFile#isIntact}, but waits for and reuses the preload's checksum. */
     boolean isIntact(Path file) throws IOException {
         return verified.join().equals(Optional.of(Identity.of(file))) || SnapshotFile.isIntact(file);
     }

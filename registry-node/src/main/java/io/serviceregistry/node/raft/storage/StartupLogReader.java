@@ -11,30 +11,19 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
- * The log entries on this member's disk at startup. The {@link DurableLogIndexFile} proves how many of them are committed, so those are applied
- * without waiting for a leader. Thread-safe.
+ * The log entries on this member's disk at startup. The {@link DurableLogIndexFile} proves how many of them are committed, so those are
+ * applied without waiting for a leader. Thread-safe.
+ *
+ * @param committedAtStart the index of the low-water mark before the member starts; -1 if nothing was committed
  */
-public final class StartupLogReader implements LocalLogReader {
-    private final RaftServer.Division division;
-    private final long markIndex;
-
-    /** @param markIndex the index of the low-water mark before the member starts; -1 if nothing was committed */
-    public StartupLogReader(RaftServer.Division division, long markIndex) {
-        this.division = division;
-        this.markIndex = markIndex;
-    }
+public record StartupLogReader(RaftServer.Division division, long committedAtStart) implements LocalLogReader {
 
     /** Restores the commit index, which Ratis does not persist. Does nothing if the log ends below the low-water mark. */
     public void commitToMark() {
         RaftLog log = division.getRaftLog();
-        if (log.getFlushIndex() >= markIndex) {
-            log.updateCommitIndex(markIndex, division.getInfo().getCurrentTerm(), false);
+        if (log.getFlushIndex() >= committedAtStart) {
+            log.updateCommitIndex(committedAtStart, division.getInfo().getCurrentTerm(), false);
         }
-    }
-
-    @Override
-    public long committedAtStart() {
-        return markIndex;
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.serviceregistry.node.raft.storage.DurableLogIndexFile.Mark;
 import io.serviceregistry.node.storage.file.DamagedFileException;
 import io.serviceregistry.node.storage.file.DurableFiles;
 import io.serviceregistry.node.storage.file.StorageRepairRecorder;
+import io.serviceregistry.node.storage.file.StorageRepairRecorder.Kind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -42,7 +43,8 @@ public final class StorageRecovery {
         long term = recoverTerm();
         this.fence = VoteBlockAfterLogLoss.open(siblingFile(storageDir, "fence"), term, repairs);
 
-        Optional<Mark> lastAcknowledged = AcknowledgedIndexFile.read(AcknowledgedIndexFile.file(storageDir));
+        Path acknowledgedFile = AcknowledgedIndexFile.file(storageDir);
+        Optional<Mark> lastAcknowledged = AcknowledgedIndexFile.read(acknowledgedFile);
         Path lowWaterFile = RaftPaths.lowWaterFile(storageDir);
         Optional<Mark> committed = DurableLogIndexFile.read(lowWaterFile);
         boolean isMarkLost = committed.isEmpty() && (Files.exists(lowWaterFile) || lastAcknowledged.isPresent());
@@ -71,16 +73,13 @@ public final class StorageRecovery {
 
         if (isMarkLost) {
             Files.deleteIfExists(lowWaterFile);
-            repairs.record(
-                    StorageRepairRecorder.Kind.METADATA, "Recreated the damaged or missing file " + lowWaterFile);
+            repairs.record(Kind.METADATA, "Recreated the damaged or missing file " + lowWaterFile);
         }
-        if (lastAcknowledged.isEmpty() && Files.exists(AcknowledgedIndexFile.file(storageDir))) {
-            repairs.record(
-                    StorageRepairRecorder.Kind.METADATA,
-                    "Recreated the damaged file " + AcknowledgedIndexFile.file(storageDir));
+        if (lastAcknowledged.isEmpty() && Files.exists(acknowledgedFile)) {
+            repairs.record(Kind.METADATA, "Recreated the damaged file " + acknowledgedFile);
         }
         this.lowWater = DurableLogIndexFile.open(lowWaterFile);
-        this.acknowledged = AcknowledgedIndexFile.open(AcknowledgedIndexFile.file(storageDir));
+        this.acknowledged = AcknowledgedIndexFile.open(acknowledgedFile);
     }
 
     /**
@@ -148,18 +147,15 @@ public final class StorageRecovery {
         String problems = String.join("; ", log.problems());
         if (log.isTornWrite()) {
             repairs.record(
-                    StorageRepairRecorder.Kind.TORN_WRITE,
+                    Kind.TORN_WRITE,
                     "Truncated a torn write at the end of the Raft log: " + problems + ". It was never acknowledged."
                             + removed);
         } else {
-            repairs.record(
-                    StorageRepairRecorder.Kind.LOG,
-                    "The Raft storage is damaged: " + problems + ". "
-                            + (log.losesEntries()
-                                    ? "Repairing it from the leader, starting after entry "
-                                            + log.end().getIndex() + '.'
-                                    : "The remaining files hold every entry.")
-                            + removed);
+            String outcome = log.losesEntries()
+                    ? "Repairing it from the leader, starting after entry "
+                            + log.end().getIndex() + '.'
+                    : "The remaining files hold every entry.";
+            repairs.record(Kind.LOG, "The Raft storage is damaged: " + problems + ". " + outcome + removed);
         }
     }
 

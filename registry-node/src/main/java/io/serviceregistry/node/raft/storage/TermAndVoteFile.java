@@ -140,10 +140,7 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
                         && !metadata.equals(onDisk));
     }
 
-    /**
-     * Writes the metadata, and retries if interrupted. Ratis interrupts threads to stop them, which closes their file channel but is not a
-     * disk failure.
-     */
+    /** Writes the metadata, and retries if Ratis interrupts the thread to stop it: that closes the channel, but is no disk failure. */
     private void writeUninterruptibly(RaftStorageMetadata metadata) throws IOException {
         boolean interrupted = false;
         try {
@@ -167,10 +164,8 @@ public final class TermAndVoteFile implements RaftStorageMetadataFile {
     }
 
     private void write(RaftStorageMetadata metadata) throws IOException {
-        write(
-                file.resolveSibling(""),
-                metadata.getTerm(),
-                metadata.getVotedFor().toString());
+        String votedFor = metadata.getVotedFor().toString();
+        write(file.resolveSibling(""), metadata.getTerm(), votedFor);
     }
 
     /** Writes and fsyncs the term and vote in Ratis' {@code current} directory. */

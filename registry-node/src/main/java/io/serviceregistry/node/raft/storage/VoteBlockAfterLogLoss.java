@@ -139,10 +139,7 @@ public final class VoteBlockAfterLogLoss implements ServerInterceptor {
             super.sendMessage(message instanceof RequestVoteReplyProto reply ? (A) fenced(reply) : message);
         }
 
-        /**
-         * Applies the fence to a vote reply. Reports the former end of the log, because Ratis ignores the vote of a member with an empty
-         * log.
-         */
+        /** Applies the fence to a vote reply. Reports the former end of the log, because Ratis ignores a voter with an empty log. */
         private RequestVoteReplyProto fenced(RequestVoteReplyProto reply) {
             return reply.toBuilder()
                     .setServerReply(reply.getServerReply().toBuilder()

@@ -34,7 +34,6 @@ public final class MemberResolverProvider extends NameResolverProvider implement
         NameResolverRegistry.getDefaultRegistry().register(this);
     }
 
-    /** Returns the gRPC target of a member. */
     public String target(String memberId) {
         return scheme + ":///" + memberId;
     }

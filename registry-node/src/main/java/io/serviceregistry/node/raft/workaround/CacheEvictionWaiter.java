@@ -20,11 +20,7 @@ public final class CacheEvictionWaiter {
 
     private CacheEvictionWaiter() {}
 
-    /**
-     * Waits until the member's cache eviction thread is idle, for at most one second.
-     *
-     * @param willBeWoken whether an entry that closes a segment is about to arrive
-     */
+    /** Waits up to a second for the eviction thread. {@code willBeWoken} is true while an entry that closes a segment is expected. */
     public static void awaitIdle(RaftGroupMemberId member, BooleanSupplier willBeWoken) {
         Optional<Thread> thread = Thread.getAllStackTraces().keySet().stream()
                 .filter(each -> each.getName().startsWith(member + "-cacheEviction"))

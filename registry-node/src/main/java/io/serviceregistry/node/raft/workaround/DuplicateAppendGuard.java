@@ -29,12 +29,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * <p>Must run inside {@link AppendVoteOrderGuard}, so that the log does not change after the check, and inside {@link UnsyncedAckGuard}, which
  * withholds the match index until the entries are on disk. Thread-safe.
  */
-public final class DuplicateAppendGuard implements ServerInterceptor {
-    private final Supplier<RaftServer.Division> division;
-
-    public DuplicateAppendGuard(Supplier<RaftServer.Division> division) {
-        this.division = division;
-    }
+public record DuplicateAppendGuard(Supplier<RaftServer.Division> division) implements ServerInterceptor {
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(

@@ -66,7 +66,6 @@ public final class MemberIdTransport implements GrpcServices {
         this.silent = new UnresponsiveMemberMonitor(clock, requestTimeout, electionTimeout, this::disconnect);
     }
 
-    /** Returns the wrapped Ratis transport. */
     GrpcServicesImpl ratis() {
         return ratis;
     }

@@ -32,9 +32,6 @@ public final class PatchedRatisRpcType implements RpcType {
     private static final String FENCED = "service-registry.fenced";
     private static final String TLS = "service-registry.tls";
 
-    /** Called by Ratis through reflection. */
-    public PatchedRatisRpcType() {}
-
     /** Returns the parameters that Ratis passes on to the transport factory. */
     public static Parameters parameters(
             MemberResolverProvider names, NodeTls tls, Clock clock, BooleanSupplier isFenced) {

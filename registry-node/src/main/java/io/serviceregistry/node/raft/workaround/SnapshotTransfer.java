@@ -27,10 +27,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
  * all of that time, and starts from the beginning after any failure. Used once, by one thread, which it blocks.
  */
 public final class SnapshotTransfer {
-    /**
-     * Size of a snapshot chunk. Each chunk and its reply serve as a heartbeat: at 256 kbit/s, one takes the default minimum election
-     * timeout.
-     */
+    /** Size of a snapshot chunk. Chunks also serve as heartbeats: at 256 kbit/s, one takes the default minimum election timeout. */
     public static final int CHUNK_BYTES = 16 << 10;
 
     /** Maximum number of chunks in flight: 1 MiB, which allows 10 MB/s at a round-trip time of 100 ms. */

@@ -40,8 +40,6 @@ final class UnresponsiveMemberMonitor {
     private final Map<RaftPeerId, Long> disconnectedAtNanos = new ConcurrentHashMap<>();
 
     /**
-     * Creates an instance that considers all members responsive.
-     *
      * @param requestTimeout how long a voter may be unresponsive
      * @param electionTimeout the maximum election timeout
      * @param disconnect closes the connections to a member without blocking
@@ -51,10 +49,7 @@ final class UnresponsiveMemberMonitor {
         this.clock = clock;
         this.voterTimeoutNanos = requestTimeout.toNanos();
         // A healthy follower responds twice within the minimum election timeout.
-        Duration manyHeartbeats = electionTimeout.multipliedBy(2);
-        this.followerTimeoutNanos = manyHeartbeats.compareTo(MIN_FOLLOWER_TIMEOUT) > 0
-                ? manyHeartbeats.toNanos()
-                : MIN_FOLLOWER_TIMEOUT.toNanos();
+        this.followerTimeoutNanos = Math.max(2 * electionTimeout.toNanos(), MIN_FOLLOWER_TIMEOUT.toNanos());
         this.disconnect = disconnect;
     }
 
@@ -67,7 +62,6 @@ final class UnresponsiveMemberMonitor {
                         before == null || now - before.lastNanos > voterTimeoutNanos ? now : before.firstNanos, now));
     }
 
-    /** Records that a member has granted or denied its vote. */
     void onVoteResponse(RaftPeerId voter) {
         voters.remove(voter);
         failingSinceNanos.remove(voter);
@@ -78,18 +72,15 @@ final class UnresponsiveMemberMonitor {
         voters.remove(voter);
         long now = clock.monotonicNanos();
         long failingNanos = now - failingSinceNanos.computeIfAbsent(voter, first -> now);
-        disconnectIfDue(
-                voter,
-                failingNanos,
-                voterTimeoutNanos,
-                () -> "vote requests fail with " + status.getCode() + ": " + status.getDescription());
+        Supplier<String> reason = () -> "vote requests fail with " + status.getCode() + ": " + status.getDescription();
+        disconnectIfDue(voter, failingNanos, voterTimeoutNanos, reason);
     }
 
     /** Records that a vote request timed out or was cancelled. An election round times out long before its requests do, and retries. */
     void onVoteTimeout(RaftPeerId voter) {
-        VoteRequests onVoteRequest = voters.get(voter);
-        if (onVoteRequest != null) {
-            checkIdleTime(voter, clock.monotonicNanos() - onVoteRequest.firstNanos, voterTimeoutNanos);
+        VoteRequests requests = voters.get(voter);
+        if (requests != null) {
+            checkIdleTime(voter, clock.monotonicNanos() - requests.firstNanos, voterTimeoutNanos);
         }
     }
 
@@ -104,11 +95,8 @@ final class UnresponsiveMemberMonitor {
     }
 
     private void checkIdleTime(RaftPeerId member, long elapsedNanos, long timeoutNanos) {
-        disconnectIfDue(
-                member,
-                elapsedNanos,
-                timeoutNanos,
-                () -> "no response for " + Duration.ofNanos(elapsedNanos).toMillis() + " ms");
+        long millis = Duration.ofNanos(elapsedNanos).toMillis();
+        disconnectIfDue(member, elapsedNanos, timeoutNanos, () -> "no response for " + millis + " ms");
     }
 
     private void disconnectIfDue(RaftPeerId member, long elapsedNanos, long timeoutNanos, Supplier<String> reason) {

@@ -26,8 +26,6 @@ public final class ElectionEligibility {
     private boolean requestPending;
 
     /**
-     * Creates an instance for a node that is eligible for election.
-     *
      * @param pauseInRatis pauses elections if passed true and resumes them otherwise; completes exceptionally if Ratis rejects the request
      */
     public ElectionEligibility(Function<Boolean, CompletableFuture<?>> pauseInRatis, ScheduledExecutorService timer) {
@@ -40,19 +38,10 @@ public final class ElectionEligibility {
         return !disabled && !paused && !requestPending;
     }
 
-    /** Stops this node from starting elections. */
-    public void disable() {
-        setDisabled(true);
-    }
-
-    /** Allows this node to start elections again. */
-    public void enable() {
-        setDisabled(false);
-    }
-
-    private void setDisabled(boolean value) {
+    /** Allows this node to start elections, or stops it from doing so. */
+    public void setEligible(boolean eligible) {
         synchronized (this) {
-            disabled = value;
+            disabled = !eligible;
         }
         syncWithRatis();
     }

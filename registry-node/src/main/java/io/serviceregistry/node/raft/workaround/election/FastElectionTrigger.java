@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,7 +26,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +60,7 @@ public final class FastElectionTrigger {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
-            threads(),
+            FastElectionTrigger::newThread,
             new ThreadPoolExecutor.DiscardPolicy());
 
     /**
@@ -85,12 +83,10 @@ public final class FastElectionTrigger {
         this.electionTimer = new ElectionTimer(clock, random, timeoutMin, timeoutMax);
     }
 
-    private static ThreadFactory threads() {
-        return task -> {
-            Thread thread = new Thread(task, "pre-vote");
-            thread.setDaemon(true);
-            return thread;
-        };
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "pre-vote");
+        thread.setDaemon(true);
+        return thread;
     }
 
     /** Monitors the leader until {@link #stop} is called. {@code timer} must have a single thread. */
@@ -225,13 +221,9 @@ public final class FastElectionTrigger {
                     || last.getTerm() != term) {
                 return null;
             }
-            return new PreVoteRound(
-                    self,
-                    leader,
-                    division.getMemberId().getGroupId(),
-                    voters.stream().filter(voter -> !voter.equals(self)).toList(),
-                    term,
-                    last);
+            List<RaftPeerId> others =
+                    voters.stream().filter(voter -> !voter.equals(self)).toList();
+            return new PreVoteRound(self, leader, division.getMemberId().getGroupId(), others, term, last);
         }
 
         RequestVoteRequestProto preVote(RaftPeerId voter) {
@@ -252,14 +244,10 @@ public final class FastElectionTrigger {
 
         private RaftRpcRequestProto request(RaftPeerId from, RaftPeerId to) {
             return RaftRpcRequestProto.newBuilder()
-                    .setRequestorId(bytes(from))
-                    .setReplyId(bytes(to))
+                    .setRequestorId(from.toByteString())
+                    .setReplyId(to.toByteString())
                     .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group))
                     .build();
-        }
-
-        private static ByteString bytes(RaftPeerId id) {
-            return id.toByteString();
         }
     }
 }

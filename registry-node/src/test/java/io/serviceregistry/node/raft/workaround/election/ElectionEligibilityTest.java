@@ -25,18 +25,18 @@ class ElectionEligibilityTest {
 
     @Test
     void resumesElectionsWhenEnabledAgain() {
-        candidacy.disable();
+        candidacy.setEligible(false);
         response(0);
-        candidacy.disable();
+        candidacy.setEligible(false);
         assertThat(requests).extracting(PauseRequest::pause).containsExactly(true);
 
-        candidacy.enable();
+        candidacy.setEligible(true);
         assertThat(requests).extracting(PauseRequest::pause).containsExactly(true, false);
     }
 
     @Test
     void retriesUntilRatisAccepts() {
-        candidacy.disable();
+        candidacy.setEligible(false);
         requests.get(0).response().completeExceptionally(new IllegalStateException("starting"));
         clock.advance(Duration.ofMillis(ElectionEligibility.RETRY_MILLIS));
         response(1);
@@ -47,8 +47,8 @@ class ElectionEligibilityTest {
 
     @Test
     void appliesAChangeMadeWhileARequestIsPending() {
-        candidacy.disable();
-        candidacy.enable();
+        candidacy.setEligible(false);
+        candidacy.setEligible(true);
         response(0);
 
         assertThat(requests).extracting(PauseRequest::pause).containsExactly(true, false);
