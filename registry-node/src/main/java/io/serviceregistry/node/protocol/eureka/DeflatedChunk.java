@@ -70,7 +70,6 @@ final class DeflatedChunk {
         return file.array();
     }
 
-    /** Returns the uncompressed bytes. */
     byte[] uncompressed() {
         byte[] uncompressed = new byte[uncompressedBytes];
         try (DataInputStream file =

@@ -18,7 +18,6 @@ public final class EurekaApiServer implements ProtocolServer {
     private final EurekaContext context;
     private final ExecutorService encoderThread;
 
-    /** Creates the server without starting any threads. */
     public EurekaApiServer(EurekaContext context, ThreadFactory threads) {
         this.context = context;
         this.encoderThread = Executors.newSingleThreadExecutor(threads); // queues one task per distinct fetch

@@ -2,13 +2,13 @@ package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.protocol.common.BoundedCache;
+import io.serviceregistry.node.protocol.eureka.EurekaApplication.ServiceVersion;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/**
- * Caches a summary of each Eureka application for full lists and deltas, so that a change rereads only the affected application.
- * Thread-safe.
- */
+/** Caches a summary of each Eureka application for lists and deltas, so that a change rereads only that application. Thread-safe. */
 final class EurekaApplicationSummaries {
     private static final int SUMMARY_BYTES = 320;
     private static final int MODIFIED_BYTES = 32;
@@ -24,7 +24,7 @@ final class EurekaApplicationSummaries {
      * @param recent the instances that were changed at or after {@code sinceMillis}
      */
     record Summary(
-            List<EurekaApplication.ServiceVersion> versions,
+            List<ServiceVersion> versions,
             int size,
             EurekaStatusCounts counts,
             int weightUnit,
@@ -42,29 +42,23 @@ final class EurekaApplicationSummaries {
 
     /** Returns a summary that includes at least the instances changed since the given registry time. */
     Summary of(EurekaApplication app, long sinceMillis) {
-        return app.isCacheable()
-                ? cache.get(
-                        app.name(),
-                        cached -> cached.sinceMillis() <= sinceMillis
-                                && cached.versions().equals(app.versions()),
-                        () -> summarize(app, sinceMillis))
-                : summarize(app, sinceMillis);
+        Predicate<Summary> isCurrent = cached ->
+                cached.sinceMillis() <= sinceMillis && cached.versions().equals(app.versions());
+        Supplier<Summary> summarize = () -> summarize(app, sinceMillis);
+        return app.isCacheable() ? cache.get(app.name(), isCurrent, summarize) : summarize.get();
     }
 
     private static Summary summarize(EurekaApplication app, long sinceMillis) {
         List<EurekaListEntry> instances = app.instances();
-        return new Summary(
-                app.versions(),
-                instances.size(),
-                EurekaStatusCounts.of(instances),
-                instances.isEmpty()
-                        ? InstanceSpec.DEFAULT_WEIGHT
-                        : instances.get(0).weightUnit(),
-                sinceMillis,
-                instances.stream()
-                        .filter(listed -> listed.instance().modifiedAtMillis() >= sinceMillis)
-                        .map(listed -> new ModifiedInstance(
-                                listed.name().id(), listed.instance().modifiedAtMillis()))
-                        .toList());
+        int weightUnit = instances.isEmpty()
+                ? InstanceSpec.DEFAULT_WEIGHT
+                : instances.get(0).weightUnit();
+        List<ModifiedInstance> recent = instances.stream()
+                .filter(each -> each.instance().modifiedAtMillis() >= sinceMillis)
+                .map(each ->
+                        new ModifiedInstance(each.name().id(), each.instance().modifiedAtMillis()))
+                .toList();
+        EurekaStatusCounts counts = EurekaStatusCounts.of(instances);
+        return new Summary(app.versions(), instances.size(), counts, weightUnit, sinceMillis, recent);
     }
 }

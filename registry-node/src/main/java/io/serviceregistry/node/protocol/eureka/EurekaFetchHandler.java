@@ -9,11 +9,13 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
+import io.serviceregistry.node.api.view.AuthorizedNamespaceView.VisibilityKey;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.SharedResponseCache;
+import io.serviceregistry.node.protocol.http.SharedResponseCache.Content;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,21 +32,14 @@ import java.util.concurrent.TimeoutException;
  * non-blocking.
  */
 final class EurekaFetchHandler {
-    /**
-     * Maximum time to build a response. The Netflix client waits eight seconds, and should get an error before that so that it tries
-     * another node.
-     */
+    /** Maximum time to build a response. The Netflix client should get an error within its 8 s timeout, and then tries another node. */
     static final Duration MAX_WAIT = Duration.ofSeconds(7);
 
     // Estimated response size per instance in bytes, uncompressed and gzipped.
     private static final int PLAIN_BYTES = 1 << 10;
     private static final int GZIP_BYTES = 128;
 
-    private record Key(
-            EurekaQuery query,
-            EurekaResponseFormat format,
-            boolean gzip,
-            AuthorizedNamespaceView.VisibilityKey audience) {}
+    private record Key(EurekaQuery query, EurekaResponseFormat format, boolean gzip, VisibilityKey audience) {}
 
     private final SharedResponseCache responses;
     private final EurekaListEncoder encoder;
@@ -70,18 +65,13 @@ final class EurekaFetchHandler {
         long instances = query.kind() == EurekaQuery.Kind.INSTANCE
                 ? 16
                 : view.from().view().size();
-        CompletableFuture<SharedResponseCache.Response> shared = responses.get(
-                ctx,
-                key,
-                query.version(state.revision(), state.timeMillis()),
-                instances * (gzip ? GZIP_BYTES : PLAIN_BYTES),
-                () -> content(key, view));
+        long version = query.version(state.revision(), state.timeMillis());
+        long estimatedBytes = instances * (gzip ? GZIP_BYTES : PLAIN_BYTES);
+        var shared = responses.get(ctx, key, version, estimatedBytes, () -> content(key, view));
         if (!shared.isDone()) {
+            Runnable timeOut = () -> shared.completeExceptionally(new TimeoutException());
             ScheduledExecutorService timer = ctx.eventLoop().withoutContext();
-            Future<?> deadline = timer.schedule(
-                    () -> shared.completeExceptionally(new TimeoutException()),
-                    MAX_WAIT.toMillis(),
-                    TimeUnit.MILLISECONDS);
+            Future<?> deadline = timer.schedule(timeOut, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             var unused = shared.whenComplete((response, failure) -> deadline.cancel(false));
         }
         return shared.thenCompose(
@@ -100,7 +90,7 @@ final class EurekaFetchHandler {
                 : EurekaResponses.failure(cause);
     }
 
-    private SharedResponseCache.Content content(Key key, AuthorizedNamespaceView view) {
+    private Content content(Key key, AuthorizedNamespaceView view) {
         EurekaQuery query = key.query();
         EurekaQuery.Result result = query.evaluate(view, vips, summaries);
         // on a wrongly empty list, a client would drop its cached instances
@@ -108,17 +98,15 @@ final class EurekaFetchHandler {
         long version = query.version(result.revision(), view.from().state().timeMillis());
         List<DeflatedChunk> parts = encoder.encode(query.kind(), result, key.format());
         if (parts.isEmpty()) {
-            return new SharedResponseCache.Content(version, ResponseHeaders.of(HttpStatus.NOT_FOUND), out -> {});
+            return new Content(version, ResponseHeaders.of(HttpStatus.NOT_FOUND), out -> {});
         }
         ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK)
                 .add(HttpHeaderNames.CONTENT_TYPE, key.format().contentType())
                 .add(HttpHeaderNames.VARY, "accept, accept-encoding");
         if (key.gzip()) {
             headers.add(HttpHeaderNames.CONTENT_ENCODING, "gzip");
-            return new SharedResponseCache.Content(
-                    version, headers.build(), out -> out.write(DeflatedChunk.gzip(parts)));
+            return new Content(version, headers.build(), out -> out.write(DeflatedChunk.gzip(parts)));
         }
-        return new SharedResponseCache.Content(
-                version, headers.build(), out -> parts.forEach(part -> out.write(part.uncompressed())));
+        return new Content(version, headers.build(), out -> parts.forEach(part -> out.write(part.uncompressed())));
     }
 }

@@ -25,10 +25,7 @@ final class EurekaHeartbeatBatcher {
     /** Minimum remaining lease time for a heartbeat to be delayed. It leaves time for many retries on other nodes. */
     static final Duration MIN_REMAINING = Duration.ofSeconds(30);
 
-    /**
-     * Maximum number of heartbeats in a batch. Bounds the memory of waiting requests; at this size, the log entry is a small part of their
-     * cost.
-     */
+    /** Maximum heartbeats per batch. Bounds the memory of waiting requests; at this size, the log entry adds little to their cost. */
     static final int MAX_BATCH = 256;
 
     /** Decides whether the renewal of an instance's lease starts immediately or with a later batch. */
@@ -46,7 +43,6 @@ final class EurekaHeartbeatBatcher {
     private CompletableFuture<Void> batch = CompletableFuture.completedFuture(null);
     private int batchSize;
 
-    /** Creates a batcher. {@code currentView} supplies this node's current view. */
     EurekaHeartbeatBatcher(Supplier<AuthorizedReadView> currentView) {
         this.currentView = currentView;
     }

@@ -1,5 +1,8 @@
 package io.serviceregistry.node.protocol.eureka;
 
+import static io.serviceregistry.node.api.request.ReadConsistencyParameters.LINEARIZABLE;
+import static io.serviceregistry.node.api.request.ReadConsistencyParameters.LOCAL;
+import static io.serviceregistry.node.core.catalog.command.UpdateInstance.KEEP_WEIGHT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -48,10 +51,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
 
     /** Reads the instance and runs a registration, retrying on conflicts. The caller also needs the permission for each VIP. */
     CompletableFuture<HttpStatus> readAndWrite(List<String> vips, WriteStep step) {
-        return ConditionalWrites.retryOnConflict(() -> operations
-                .discovery()
-                .findForRegistrant(caller, key, vips, ReadConsistencyParameters.LINEARIZABLE)
-                .thenCompose(step::apply));
+        return ConditionalWrites.retryOnConflict(() -> find(vips, LINEARIZABLE).thenCompose(step::apply));
     }
 
     /**
@@ -60,9 +60,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
      */
     CompletableFuture<HttpStatus> renewOrElse(
             Predicate<Instance> canRenew, EurekaHeartbeatBatcher.RenewalPolicy policy, WriteStep fallback) {
-        return operations
-                .discovery()
-                .findForRegistrant(caller, key, List.of(), ReadConsistencyParameters.LOCAL)
+        return find(List.of(), LOCAL)
                 .thenCompose(found -> found.map(InstanceView::instance)
                         .filter(canRenew)
                         .map(existing -> policy.renew(existing, () -> renew(existing))
@@ -96,35 +94,21 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
         SortedMap<String, String> metadata = new TreeMap<>(existing.spec().metadata());
         metadata.putAll(entries);
         return update(new UpdateInstance(
-                existing.key(),
-                existing.leaseId(),
-                existing.modifiedRevision(),
-                null,
-                metadata,
-                null,
-                UpdateInstance.KEEP_WEIGHT));
+                existing.key(), existing.leaseId(), existing.modifiedRevision(), null, metadata, null, KEEP_WEIGHT));
     }
 
     CompletableFuture<HttpStatus> setOverride(Instance existing, EurekaStatus status) {
-        return ok(operations
-                .administration()
-                .setOverride(
-                        caller,
-                        null,
-                        OverrideScope.of(existing.key()),
-                        status.registryStatus(),
-                        "set through Eureka's API",
-                        "",
-                        0));
+        OverrideScope scope = OverrideScope.of(existing.key());
+        String reason = "set through Eureka's API";
+        return ok(operations.administration().setOverride(caller, null, scope, status.registryStatus(), reason, "", 0));
     }
 
     /** Clears the registry's status override if it applies to this instance only. */
     CompletableFuture<HttpStatus> clearOverride(InstanceView view) {
         StatusOverride override = view.override();
-        return override != null
-                        && override.scope()
-                                .equals(OverrideScope.of(view.instance().key()))
-                ? ok(operations.administration().clearOverride(caller, null, override.scope()))
+        OverrideScope own = OverrideScope.of(view.instance().key());
+        return override != null && override.scope().equals(own)
+                ? ok(operations.administration().clearOverride(caller, null, own))
                 : completedFuture(HttpStatus.OK);
     }
 
@@ -144,7 +128,7 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                 || !spec.zone().equals(draft.zone())) {
             return Optional.empty();
         }
-        int weight = current.weight() == next.weight() ? UpdateInstance.KEEP_WEIGHT : draft.weight();
+        int weight = current.weight() == next.weight() ? KEEP_WEIGHT : draft.weight();
         return Optional.of(new UpdateInstance(
                 existing.key(),
                 existing.leaseId(),
@@ -154,6 +138,10 @@ record EurekaInstanceStore(ApiOperations operations, ApiCaller caller, InstanceK
                 null,
                 weight,
                 draft.origin()));
+    }
+
+    private CompletableFuture<Optional<InstanceView>> find(List<String> vips, ReadConsistencyParameters read) {
+        return operations.discovery().findForRegistrant(caller, key, vips, read);
     }
 
     private CompletableFuture<HttpStatus> update(UpdateInstance update) {

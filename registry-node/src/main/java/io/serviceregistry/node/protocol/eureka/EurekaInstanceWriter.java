@@ -18,6 +18,7 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param fromPeer true if the request is replicated by a Eureka server
  */
 record EurekaInstanceWriter(EurekaInstanceStore stored, boolean fromPeer, EurekaPeerTracker peers) {
-    /**
-     * Registers an instance. Fails if the caller lacks the permission for a VIP, unless the VIP is the client library's default, which is
-     * then dropped.
-     */
+    /** Registers an instance. A VIP that the caller may not use fails it, except for the client library's default, which is dropped. */
     CompletableFuture<HttpStatus> register(EurekaInstance given, long nowMillis) {
         return registerWithVips(given, nowMillis).exceptionallyCompose(failure -> {
             EurekaInstance without = given.withoutDefaultVips();
@@ -101,13 +99,11 @@ record EurekaInstanceWriter(EurekaInstanceStore stored, boolean fromPeer, Eureka
      * {@code dirtyMillis} is 0 if unknown.
      */
     CompletableFuture<HttpStatus> heartbeat(long dirtyMillis, EurekaHeartbeatBatcher.RenewalPolicy policy) {
-        return stored.renewOrElse(
-                        existing -> EurekaMapper.isEurekaRegistered(existing)
-                                && EurekaMapper.isCopy(existing) == fromPeer
-                                && (EurekaMapper.isUpToDate(existing, dirtyMillis)
-                                        || !isOutdated(EurekaMapper.instance(existing), dirtyMillis)),
-                        policy,
-                        ifPresent(view -> heartbeat(view.instance(), dirtyMillis)))
+        Predicate<Instance> canRenew = existing -> EurekaMapper.isEurekaRegistered(existing)
+                && EurekaMapper.isCopy(existing) == fromPeer
+                && (EurekaMapper.isUpToDate(existing, dirtyMillis)
+                        || !isOutdated(EurekaMapper.instance(existing), dirtyMillis));
+        return stored.renewOrElse(canRenew, policy, ifPresent(view -> heartbeat(view.instance(), dirtyMillis)))
                 .thenApply(status -> {
                     if (fromPeer && status.equals(NOT_FOUND)) {
                         peers.onRegistrationRequested(stored.key(), dirtyMillis);
@@ -183,10 +179,7 @@ record EurekaInstanceWriter(EurekaInstanceStore stored, boolean fromPeer, Eureka
         }));
     }
 
-    /**
-     * Removes the overridden status. If {@code status} is UNKNOWN, the next heartbeat gets 404, so the client re-registers with its real
-     * status.
-     */
+    /** Removes the overridden status. With UNKNOWN, the next heartbeat gets 404, so the client re-registers with its real status. */
     CompletableFuture<HttpStatus> clearOverride(EurekaStatus status) {
         return stored.readAndWrite(ifPresent(stored::clearOverride))
                 .thenCompose(cleared -> edit(current -> current.override() == UNKNOWN && status == UNKNOWN

@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.node.protocol.common.BoundedCache;
+import io.serviceregistry.node.protocol.eureka.EurekaQuery.SizedApplication;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +35,11 @@ final class EurekaListEncoder {
     /** The cache key of a section of the full list. It has no revisions, so a new version of a section replaces the previous one. */
     private record SectionKey(EurekaResponseFormat format, String previousApp, String lastApp, int applications) {}
 
-    private record Section(List<EurekaApplication.ServiceVersion> versions, List<DeflatedChunk> chunks) {}
+    private record Section(List<EurekaApplication.ServiceVersion> versions, List<DeflatedChunk> chunks) {
+        long bytes() {
+            return chunks.stream().mapToLong(DeflatedChunk::bytes).sum() + (long) VERSION_BYTES * versions.size();
+        }
+    }
 
     private final BoundedCache<ChunkKey, DeflatedChunk> chunks;
     private final BoundedCache<SectionKey, Section> sections;
@@ -44,12 +49,7 @@ final class EurekaListEncoder {
                 maxBytes / 2,
                 (key, chunk) ->
                         chunk.bytes() + (long) VERSION_BYTES * key.instances().size());
-        this.sections = new BoundedCache<>(
-                maxBytes / 2,
-                (key, section) -> section.chunks().stream()
-                                .mapToLong(DeflatedChunk::bytes)
-                                .sum()
-                        + (long) VERSION_BYTES * section.versions().size());
+        this.sections = new BoundedCache<>(maxBytes / 2, (key, section) -> section.bytes());
     }
 
     /** Returns the compressed chunks of a response, or an empty list if the requested application or instance does not exist. */
@@ -62,17 +62,14 @@ final class EurekaListEncoder {
                         .map(one -> new DeflatedChunk(
                                 format.openSingle("instance") + format.instance(one) + format.closeSingle()))
                         .toList();
-            case APP ->
-                instances.isEmpty()
-                        ? List.of()
-                        : enclose(
-                                format.openSingle("application"),
-                                chunks("", instances, format),
-                                format.closeSingle(),
-                                format);
+            case APP -> instances.isEmpty() ? List.of() : application(chunks("", instances, format), format);
             case ALL -> list(result, sections(result.applications(), format), format);
             case DELTA, VIP, SECURE_VIP -> list(result, chunks("", instances, format), format);
         };
+    }
+
+    private static List<DeflatedChunk> application(List<DeflatedChunk> chunks, EurekaResponseFormat format) {
+        return enclose(format.openSingle("application"), chunks, format.closeSingle(), format);
     }
 
     private static List<DeflatedChunk> list(
@@ -89,12 +86,12 @@ final class EurekaListEncoder {
         return parts;
     }
 
-    private List<DeflatedChunk> sections(List<EurekaQuery.SizedApplication> applications, EurekaResponseFormat format) {
+    private List<DeflatedChunk> sections(List<SizedApplication> applications, EurekaResponseFormat format) {
         List<DeflatedChunk> parts = new ArrayList<>();
         List<EurekaApplication> section = new ArrayList<>();
         String previousApp = "";
-        for (Iterator<EurekaQuery.SizedApplication> rest = applications.iterator(); rest.hasNext(); ) {
-            EurekaQuery.SizedApplication next = rest.next();
+        for (Iterator<SizedApplication> rest = applications.iterator(); rest.hasNext(); ) {
+            SizedApplication next = rest.next();
             section.add(next.application());
             if (!rest.hasNext() || section.size() == MAX_CHUNK_SIZE || endsSection(next)) {
                 parts.addAll(section(previousApp, section, format));
@@ -105,11 +102,8 @@ final class EurekaListEncoder {
         return parts;
     }
 
-    /**
-     * Returns true if a section ends after this application. The probability grows with its size, so that small applications are compressed
-     * together.
-     */
-    private static boolean endsSection(EurekaQuery.SizedApplication app) {
+    /** Returns true if a section ends after this application. That is unlikely after a small one, so those are compressed together. */
+    private static boolean endsSection(SizedApplication app) {
         return (app.application().name().hashCode() * GOLDEN_RATIO) >>> (Integer.SIZE - SECTION_BITS) < app.size();
     }
 
@@ -123,14 +117,10 @@ final class EurekaListEncoder {
             versions.addAll(app.versions());
             cacheable &= app.isCacheable();
         }
-        Supplier<Section> encode = () -> new Section(
-                versions,
-                chunks(
-                        previousApp,
-                        applications.stream()
-                                .flatMap(app -> app.instances().stream())
-                                .toList(),
-                        format));
+        Supplier<Section> encode = () -> {
+            var instances = applications.stream().flatMap(app -> app.instances().stream());
+            return new Section(versions, chunks(previousApp, instances.toList(), format));
+        };
         return (cacheable ? sections.getVersion(key, versions, encode) : encode.get()).chunks();
     }
 

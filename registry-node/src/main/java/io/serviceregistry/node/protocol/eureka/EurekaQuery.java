@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.eureka.EurekaApplicationSummaries.Summary;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry.Name;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -91,11 +92,8 @@ record EurekaQuery(Kind kind, String app, String name) {
         List<EurekaListEntry> matching = EurekaListEntry.sorted(view.instances(apps::contains)).stream()
                 .filter(this::matches)
                 .toList();
-        return new Result(
-                List.of(),
-                matching,
-                EurekaStatusCounts.of(matching).hash(),
-                view.from().state().revision());
+        long revision = view.from().state().revision();
+        return new Result(List.of(), matching, EurekaStatusCounts.of(matching).hash(), revision);
     }
 
     private boolean matchesService(ServiceKey service, long revision, CatalogView view, EurekaVipIndex vips) {
@@ -123,15 +121,14 @@ record EurekaQuery(Kind kind, String app, String name) {
      */
     private static Result delta(AuthorizedNamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
         AuthorizedNamespaceView.RecentChanges recent = view.changesSince(sinceMillis);
-        SortedMap<EurekaListEntry.Name, EurekaListEntry> delta = EurekaListEntry.previousVersions(recent.changes());
+        SortedMap<Name, EurekaListEntry> delta = EurekaListEntry.previousVersions(recent.changes());
         Set<String> reweighted = recent.changes().stream()
                 .filter(change -> EurekaListEntry.hasFractionalWeight(change.before())
                         != EurekaListEntry.hasFractionalWeight(change.after()))
-                .map(change -> EurekaListEntry.Name.of(change.key()).app())
+                .map(change -> Name.of(change.key()).app())
                 .collect(Collectors.toSet());
         Map<String, Set<String>> changedIds = delta.keySet().stream()
-                .collect(Collectors.groupingBy(
-                        EurekaListEntry.Name::app, Collectors.mapping(EurekaListEntry.Name::id, Collectors.toSet())));
+                .collect(Collectors.groupingBy(Name::app, Collectors.mapping(Name::id, Collectors.toSet())));
         EurekaStatusCounts counts = new EurekaStatusCounts();
         for (EurekaApplication app : EurekaApplication.all(view)) {
             Summary summary = summaries.of(app, sinceMillis);
@@ -156,8 +153,8 @@ record EurekaQuery(Kind kind, String app, String name) {
         List<EurekaListEntry> changed = new ArrayList<>(ids.size());
         for (String id : ids) {
             app.find(id)
-                    .ifPresent(found -> changed.add(new EurekaListEntry(
-                            new EurekaListEntry.Name(app.name(), id), found, summary.weightUnit(), false)));
+                    .ifPresent(found -> changed.add(
+                            new EurekaListEntry(new Name(app.name(), id), found, summary.weightUnit(), false)));
         }
         return changed;
     }

@@ -18,11 +18,7 @@ import java.util.StringTokenizer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * A request to the Eureka API.
- *
- * @param pathParameters the path parameters, by their names in the route
- */
+/** A request to the Eureka API. The path parameters are keyed by their names in the route. */
 record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, String> pathParameters, QueryParams query) {
     /** The request timeout. The Netflix client waits eight seconds, and should get an error before that so that it tries another node. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -40,11 +36,8 @@ record EurekaRequest(ApiCaller caller, RequestHeaders headers, Map<String, Strin
                 pathParameters.put(segment.substring(1), RawRequestPath.decodeSegment(part));
             }
         }
-        return new EurekaRequest(
-                new ApiCaller(caller.address(), TIMEOUT, caller.credentials()),
-                ctx.request().headers(),
-                pathParameters,
-                LenientQueryString.parse(ctx));
+        ApiCaller withTimeout = new ApiCaller(caller.address(), TIMEOUT, caller.credentials());
+        return new EurekaRequest(withTimeout, ctx.request().headers(), pathParameters, LenientQueryString.parse(ctx));
     }
 
     /** Returns a path parameter, or an empty string if the route has none of that name. */

@@ -1,5 +1,9 @@
 package io.serviceregistry.node.protocol.eureka;
 
+import static com.linecorp.armeria.common.HttpMethod.DELETE;
+import static com.linecorp.armeria.common.HttpMethod.GET;
+import static com.linecorp.armeria.common.HttpMethod.POST;
+import static com.linecorp.armeria.common.HttpMethod.PUT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -78,28 +82,16 @@ final class EurekaRoutes implements HttpRoutes {
         get(server, "/vips/:vip", Kind.VIP);
         get(server, "/svips/:vip", Kind.SECURE_VIP);
         post(server, "/apps/:app", this::register);
-        post(
-                server,
-                "/peerreplication/batch",
-                (call, body) -> EurekaReplicationBatch.process(
-                        body, (app, id) -> instance(call, app, id, true), clock.wallMillis()));
-        route(server, HttpMethod.PUT, INSTANCE, this::heartbeat);
-        change(server, HttpMethod.DELETE, INSTANCE, this::cancel);
-        change(
-                server,
-                HttpMethod.PUT,
-                INSTANCE + "/status",
-                call -> instance(call).setOverride(call.statusValue("")));
-        change(
-                server,
-                HttpMethod.DELETE,
-                INSTANCE + "/status",
-                call -> instance(call).clearOverride(call.statusValue("UNKNOWN")));
-        change(
-                server,
-                HttpMethod.PUT,
-                INSTANCE + "/metadata",
-                call -> instance(call).addMetadata(call.parameters()));
+        post(server, "/peerreplication/batch", this::replicate);
+        route(server, PUT, INSTANCE, this::heartbeat);
+        change(server, DELETE, INSTANCE, this::cancel);
+        change(server, PUT, INSTANCE + "/status", call -> instance(call).setOverride(call.statusValue("")));
+        change(server, DELETE, INSTANCE + "/status", call -> instance(call).clearOverride(call.statusValue("UNKNOWN")));
+        change(server, PUT, INSTANCE + "/metadata", call -> instance(call).addMetadata(call.parameters()));
+    }
+
+    private CompletableFuture<AggregatedHttpResponse> replicate(EurekaRequest call, JsonNode body) {
+        return EurekaReplicationBatch.process(body, (app, id) -> instance(call, app, id, true), clock.wallMillis());
     }
 
     private CompletableFuture<AggregatedHttpResponse> register(EurekaRequest call, JsonNode body) {
@@ -119,7 +111,7 @@ final class EurekaRoutes implements HttpRoutes {
         return completedFuture(instance(call))
                 .thenCompose(instance -> instance.heartbeat(call.dirtyMillis(), pacing(ctx, instance)))
                 .exceptionally(failure -> EurekaResponses.failure(failure).status())
-                .thenApply(status -> EurekaResponses.empty(status).toHttpResponse());
+                .thenApply(EurekaRoutes::empty);
     }
 
     /**
@@ -165,7 +157,11 @@ final class EurekaRoutes implements HttpRoutes {
     }
 
     private void get(ServerBuilder server, String path, Kind kind) {
-        route(server, HttpMethod.GET, path, (ctx, call) -> fetch(ctx, call, kind));
+        route(server, GET, path, (ctx, call) -> fetch(ctx, call, kind));
+    }
+
+    private static HttpResponse empty(HttpStatus status) {
+        return EurekaResponses.empty(status).toHttpResponse();
     }
 
     private static void change(
@@ -173,23 +169,14 @@ final class EurekaRoutes implements HttpRoutes {
             HttpMethod method,
             String path,
             Function<EurekaRequest, CompletableFuture<HttpStatus>> write) {
-        route(
-                server,
-                method,
-                path,
-                (ctx, call) -> write.apply(call)
-                        .thenApply(status -> EurekaResponses.empty(status).toHttpResponse()));
+        route(server, method, path, (ctx, call) -> write.apply(call).thenApply(EurekaRoutes::empty));
     }
 
     private void post(
             ServerBuilder server,
             String path,
             BiFunction<EurekaRequest, JsonNode, CompletableFuture<AggregatedHttpResponse>> write) {
-        route(
-                server,
-                HttpMethod.POST,
-                path,
-                (ctx, call) -> completedFuture(withBody(ctx, body -> write.apply(call, body))));
+        route(server, POST, path, (ctx, call) -> completedFuture(withBody(ctx, body -> write.apply(call, body))));
     }
 
     /** Reads the request body and passes it to {@code write}. The HTTP server itself responds if the body is too large or truncated. */

@@ -16,11 +16,7 @@ public final class ConditionalHeaders {
 
     private ConditionalHeaders() {}
 
-    /**
-     * Rejects a write that has any precondition header.
-     *
-     * @param hint the alternative to suggest in the error message
-     */
+    /** Rejects a write that has any precondition header. {@code hint} is the alternative to suggest in the error message. */
     public static void requireNone(RequestHeaders headers, String hint) {
         WRITE_PRECONDITIONS.forEach(name -> requireNone(headers, name, hint));
     }

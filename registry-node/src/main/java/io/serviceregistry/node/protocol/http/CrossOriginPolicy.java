@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces CORS and CSRF protection for all paths of the HTTP server.
+ * Enforces CORS and CSRF protection for all paths of the HTTP server. The members of {@code cluster} are read again for each request.
  *
  * <p>Browsers send an {@code Origin} header with every write and with cross-origin reads. Other clients do not, and are unaffected.
  *
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A read with a token needs a preflight request. No other preflight succeeds, and browser cookies and certificates are never allowed.
  */
-public final class CrossOriginPolicy implements HttpRoutes {
+public record CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUiConfig ui) implements HttpRoutes {
     private static final Set<HttpMethod> SAFE_METHODS =
             Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
 
@@ -48,17 +48,6 @@ public final class CrossOriginPolicy implements HttpRoutes {
      * every response checks the origin again.
      */
     private static final int PREFLIGHT_SECONDS = 600;
-
-    private final ClusterTopology cluster;
-    private final NodeTlsMode mode;
-    private final WebUiConfig ui;
-
-    /** Creates the policy. The members of {@code cluster} are read again for each request. */
-    public CrossOriginPolicy(ClusterTopology cluster, NodeTlsMode mode, WebUiConfig ui) {
-        this.cluster = cluster;
-        this.mode = mode;
-        this.ui = ui;
-    }
 
     @Override
     public void addTo(ServerBuilder server) {
@@ -81,15 +70,12 @@ public final class CrossOriginPolicy implements HttpRoutes {
                 || allowsWrite(origin, request.headers().authority())) {
             return path.serve(ctx, request);
         }
-        return new ProblemDetails(
-                        HttpStatus.FORBIDDEN,
-                        "FOREIGN_ORIGIN",
-                        "origin: " + MessageEscaper.quote(origin)
-                                + " may not make changes (expected: a page of this node at an IP address, localhost or"
-                                + " the host name of a member). If this is the address of your load balancer, add it to "
-                                + WebUiConfig.ORIGINS + " on every node",
-                        Map.of(ApiErrors.OUTCOME, ApiErrors.NOT_APPLIED))
-                .toHttpResponse();
+        String detail = "origin: " + MessageEscaper.quote(origin)
+                + " may not make changes (expected: a page of this node at an IP address, localhost or"
+                + " the host name of a member). If this is the address of your load balancer, add it to "
+                + WebUiConfig.ORIGINS + " on every node";
+        Map<String, String> outcome = Map.of(ApiErrors.OUTCOME, ApiErrors.NOT_APPLIED);
+        return new ProblemDetails(HttpStatus.FORBIDDEN, "FOREIGN_ORIGIN", detail, outcome).toHttpResponse();
     }
 
     private static boolean isReadOrPreflight(HttpRequest request) {

@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
 final class HttpErrorHandler implements ServerErrorHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpErrorHandler.class);
 
-    /** The HTTP methods that a route may support. */
     private static final List<HttpMethod> METHODS = List.of(
             HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST, HttpMethod.PUT, HttpMethod.PATCH, HttpMethod.DELETE);
 
@@ -60,24 +59,15 @@ final class HttpErrorHandler implements ServerErrorHandler {
         if (ctx != null && (status.equals(HttpStatus.METHOD_NOT_ALLOWED) || status.equals(HttpStatus.FORBIDDEN))) {
             return notAllowed(ctx);
         }
-        if (headers != null
-                && status.equals(HttpStatus.NOT_FOUND)
-                && SLASH_AFTER_COLON
-                        .matcher(RawRequestPath.unescape(headers.path()))
-                        .find()) {
-            return notEncoded(headers);
+        String path = headers == null ? "" : RawRequestPath.unescape(headers.path());
+        String request = headers == null ? "the request" : headers.method() + " " + path;
+        if (status.equals(HttpStatus.NOT_FOUND)
+                && SLASH_AFTER_COLON.matcher(path).find()) {
+            return problem(
+                    HttpStatus.BAD_REQUEST,
+                    request + ": no such path; a name in a path must be percent-encoded, each / in it as %2F");
         }
-        return ProblemDetails.of(status, reason(status), detail(status, headers))
-                .toResponse();
-    }
-
-    private static AggregatedHttpResponse notEncoded(RequestHeaders headers) {
-        return ProblemDetails.of(
-                        HttpStatus.BAD_REQUEST,
-                        reason(HttpStatus.BAD_REQUEST),
-                        headers.method() + " " + RawRequestPath.unescape(headers.path())
-                                + ": no such path; a name in a path must be percent-encoded, each / in it as %2F")
-                .toResponse();
+        return problem(status, request + ": " + detail(status));
     }
 
     /** Returns a 405 response. The allowed methods are found by looking up the path with each method. */
@@ -89,35 +79,31 @@ final class HttpErrorHandler implements ServerErrorHandler {
                         .isPresent())
                 .map(Enum::name)
                 .collect(Collectors.joining(", "));
-        AggregatedHttpResponse problem = ProblemDetails.of(
-                        HttpStatus.METHOD_NOT_ALLOWED,
-                        reason(HttpStatus.METHOD_NOT_ALLOWED),
-                        ctx.method() + " " + RawRequestPath.unescape(ctx.path()) + ": the allowed methods are "
-                                + allowed)
-                .toResponse();
+        String request = ctx.method() + " " + RawRequestPath.unescape(ctx.path());
+        AggregatedHttpResponse problem =
+                problem(HttpStatus.METHOD_NOT_ALLOWED, request + ": the allowed methods are " + allowed);
         return AggregatedHttpResponse.of(
                 problem.headers().withMutations(headers -> headers.set(HttpHeaderNames.ALLOW, allowed)),
                 problem.content());
     }
 
-    private static String reason(HttpStatus status) {
-        return status.reasonPhrase().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]+", "_");
+    private static AggregatedHttpResponse problem(HttpStatus status, String detail) {
+        String reason = status.reasonPhrase().toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]+", "_");
+        return ProblemDetails.of(status, reason, detail).toResponse();
     }
 
-    private static String detail(HttpStatus status, @Nullable RequestHeaders headers) {
-        String request =
-                headers == null ? "the request" : headers.method() + " " + RawRequestPath.unescape(headers.path());
+    private static String detail(HttpStatus status) {
         return switch (status.code()) {
-            case 400 -> request + ": malformed HTTP, or the path or query is not encoded according to RFC 3986";
-            case 404 -> request + ": no such path";
-            case 405 -> request + ": the method is not allowed for this path";
-            case 408 -> request + ": timed out reading the body";
-            case 413 -> request + ": the body is larger than this node accepts (limits.max-request-size)";
-            case 414 -> request + ": its request line is longer than 32 KiB";
-            case 415 -> request + ": the content type is not supported for this path";
-            case 431 -> request + ": its headers are larger than 16 KiB";
-            case 503 -> request + ": the node is temporarily unavailable";
-            default -> request + ": " + status.reasonPhrase();
+            case 400 -> "malformed HTTP, or the path or query is not encoded according to RFC 3986";
+            case 404 -> "no such path";
+            case 405 -> "the method is not allowed for this path";
+            case 408 -> "timed out reading the body";
+            case 413 -> "the body is larger than this node accepts (limits.max-request-size)";
+            case 414 -> "its request line is longer than 32 KiB";
+            case 415 -> "the content type is not supported for this path";
+            case 431 -> "its headers are larger than 16 KiB";
+            case 503 -> "the node is temporarily unavailable";
+            default -> status.reasonPhrase();
         };
     }
 }

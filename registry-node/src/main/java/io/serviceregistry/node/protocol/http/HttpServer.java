@@ -87,7 +87,6 @@ public final class HttpServer implements ProtocolServer {
         return server.activeLocalPort();
     }
 
-    /** Returns the time after which an idle connection is closed. */
     Duration idleTimeout() {
         return Duration.ofMillis(server.config().idleTimeoutMillis());
     }

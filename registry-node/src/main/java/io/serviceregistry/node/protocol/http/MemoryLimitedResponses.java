@@ -27,19 +27,13 @@ import java.util.function.Supplier;
  * and {@link #send}; any other response is charged when it is written. Armeria requests the next chunk of a response when the previous one
  * has been written to the socket.
  */
-public final class MemoryLimitedResponses implements HttpRoutes {
+public record MemoryLimitedResponses(ResponseMemoryPool budget) implements HttpRoutes {
     private static final AttributeKey<MemoryReservation> RESERVATION =
             AttributeKey.valueOf(MemoryLimitedResponses.class, "RESERVATION");
     private static final AttributeKey<Boolean> CHARGED = AttributeKey.valueOf(MemoryLimitedResponses.class, "CHARGED");
 
     /** Measured heap usage of an open event stream or blocking query, in bytes. */
     private static final int REQUEST_BYTES = 12 << 10;
-
-    private final ResponseMemoryPool budget;
-
-    public MemoryLimitedResponses(ResponseMemoryPool budget) {
-        this.budget = budget;
-    }
 
     public static MemoryReservation reservation(ServiceRequestContext ctx) {
         return Objects.requireNonNull(ctx.attr(RESERVATION));

@@ -11,18 +11,12 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * The liveness and readiness endpoints of this node, for load balancers and orchestrators.
+ * The liveness and readiness endpoints of this node, for load balancers and orchestrators. {@code status} must not block.
  *
  * <p>{@code /livez} returns 200 while the process runs, so that a node that is only waiting for its peers is not restarted. {@code /readyz}
  * returns 200 if the node has caught up and has a leader, and otherwise 503 with the reason.
  */
-public final class NodeHealthRoutes implements HttpRoutes {
-    private final Supplier<NodeStatusReport> status;
-
-    /** {@code status} must not block. */
-    public NodeHealthRoutes(Supplier<NodeStatusReport> status) {
-        this.status = status;
-    }
+public record NodeHealthRoutes(Supplier<NodeStatusReport> status) implements HttpRoutes {
 
     @Override
     public void addTo(ServerBuilder server) {

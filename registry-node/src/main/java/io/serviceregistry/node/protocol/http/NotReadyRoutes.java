@@ -8,16 +8,10 @@ import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import java.util.function.Supplier;
 
 /**
- * Responds with 503 {@code NOT_READY} to every request that no other route matches, while a node waits for its cluster. A 404 would
- * tell a caller that its service or lease does not exist, instead of sending it to another node.
+ * Responds with 503 {@code NOT_READY} to every request that no other route matches, while a node waits for its cluster. A 404 would tell a
+ * caller that its service or lease does not exist, instead of sending it to another node. {@code reason} must not block.
  */
-public final class NotReadyRoutes implements HttpRoutes {
-    private final Supplier<NotServingException> reason;
-
-    /** {@code reason} must not block. */
-    public NotReadyRoutes(Supplier<NotServingException> reason) {
-        this.reason = reason;
-    }
+public record NotReadyRoutes(Supplier<NotServingException> reason) implements HttpRoutes {
 
     @Override
     public void addTo(ServerBuilder server) {

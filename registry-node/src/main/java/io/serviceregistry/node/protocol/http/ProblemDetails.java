@@ -29,7 +29,6 @@ public record ProblemDetails(HttpStatus status, String reason, String detail, Ma
         particulars = Map.copyOf(particulars);
     }
 
-    /** Returns a problem without metadata. */
     public static ProblemDetails of(HttpStatus status, String reason, String detail) {
         return new ProblemDetails(status, reason, detail, Map.of());
     }

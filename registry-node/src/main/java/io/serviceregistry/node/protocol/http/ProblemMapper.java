@@ -42,12 +42,10 @@ public final class ProblemMapper {
         return new ProblemDetails(status(row.code()), ApiErrors.name(failure.reason()), failure.message(), particulars);
     }
 
-    /** Returns the HTTP error response for an exception. */
     public static AggregatedHttpResponse response(Throwable thrown, CallKind kind) {
         return response(of(thrown, kind));
     }
 
-    /** Returns the HTTP error response for an exception, in the form that a route returns. */
     public static HttpResponse httpResponse(Throwable thrown, CallKind kind) {
         return response(thrown, kind).toHttpResponse();
     }

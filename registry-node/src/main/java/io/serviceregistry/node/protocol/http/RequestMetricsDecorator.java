@@ -28,7 +28,12 @@ public final class RequestMetricsDecorator extends SimpleDecoratingHttpService {
     private static final AttributeKey<Boolean> LONG_LIVED =
             AttributeKey.valueOf(RequestMetricsDecorator.class, "OPEN_ENDED");
 
-    private record RouteKey(Route route, HttpMethod method) {}
+    private record RouteKey(Route route, HttpMethod method) {
+        String name() {
+            String path = route.patternString().replaceAll("/:([a-zA-Z0-9_]+)", "/{$1}");
+            return route.pathType() == RoutePathType.PREFIX ? NO_ROUTE : method + " " + path;
+        }
+    }
 
     private final CallMetricsRecorder observer;
     private final Map<RouteKey, String> names = new ConcurrentHashMap<>();
@@ -56,22 +61,15 @@ public final class RequestMetricsDecorator extends SimpleDecoratingHttpService {
 
     private void onComplete(ServiceRequestContext ctx, RequestLog log) {
         String name = ctx.attr(NAME);
-        OperationRecorder operation = observer.operation(
-                PROTOCOL,
-                name == null
-                        ? names.computeIfAbsent(
-                                new RouteKey(ctx.config().route(), ctx.method()), RequestMetricsDecorator::nameOf)
-                        : name);
+        if (name == null) {
+            name = names.computeIfAbsent(new RouteKey(ctx.config().route(), ctx.method()), RouteKey::name);
+        }
+        OperationRecorder operation = observer.operation(PROTOCOL, name);
         if (ctx.attr(LONG_LIVED) == null) {
             operation.onResponse(outcome(log), log.totalDurationNanos());
         } else {
             operation.onStreamClosed(outcome(log));
         }
-    }
-
-    private static String nameOf(RouteKey key) {
-        String path = key.route().patternString().replaceAll("/:([a-zA-Z0-9_]+)", "/{$1}");
-        return key.route().pathType() == RoutePathType.PREFIX ? NO_ROUTE : key.method() + " " + path;
     }
 
     private static String outcome(RequestLog log) {

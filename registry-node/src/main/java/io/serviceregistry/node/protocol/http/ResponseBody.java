@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 
 /** An immutable response body in chunks. A large body needs no large array, and is copied to a socket one chunk at a time. */
 public record ResponseBody(List<HttpData> chunks, long length) {
-    /** Writes the content of a body. */
     public interface Writer {
         void writeTo(Output out) throws IOException;
     }

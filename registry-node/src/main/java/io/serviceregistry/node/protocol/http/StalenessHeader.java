@@ -2,6 +2,7 @@ package io.serviceregistry.node.protocol.http;
 
 import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import java.util.OptionalLong;
 
 /** The {@code x-registry-age-millis} response header, which reports how stale the result of a local read may be. */
 public final class StalenessHeader {
@@ -11,10 +12,9 @@ public final class StalenessHeader {
 
     /** Returns the response with the age of the view as a header, or unchanged if the view has no age. */
     public static HttpResponse addTo(HttpResponse response, AuthorizedReadView from) {
-        return from.ageMillis().isEmpty()
+        OptionalLong age = from.ageMillis();
+        return age.isEmpty()
                 ? response
-                : response.mapHeaders(headers -> headers.toBuilder()
-                        .setLong(NAME, from.ageMillis().getAsLong())
-                        .build());
+                : response.mapHeaders(headers -> headers.withMutations(more -> more.setLong(NAME, age.getAsLong())));
     }
 }

@@ -21,8 +21,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 
-/** Serves the last hour of this node's metrics as JSON at {@code /v1/ui/metrics}, for the web UI. Not part of the public API. */
-public final class MetricHistoryRoutes implements HttpRoutes {
+/**
+ * Serves the last hour of this node's metrics as JSON at {@code /v1/ui/metrics}, for the web UI. Not part of the public API. Requests are
+ * authorized in the same way as for {@code /metrics}.
+ */
+public record MetricHistoryRoutes(AdminOperations administration, MetricHistory history) implements HttpRoutes {
     private static final JsonFactory JSON = new JsonFactory();
 
     /** Approximate size of a full hour of points, in bytes. */
@@ -33,23 +36,13 @@ public final class MetricHistoryRoutes implements HttpRoutes {
             .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
             .build();
 
-    private final AdminOperations administration;
-    private final MetricHistory history;
-
-    /** Creates the route. {@code administration} authorizes requests in the same way as for {@code /metrics}. */
-    public MetricHistoryRoutes(AdminOperations administration, MetricHistory history) {
-        this.administration = administration;
-        this.history = history;
-    }
-
     @Override
     public void addTo(ServerBuilder server) {
         server.route()
                 .get("/v1/ui/metrics")
                 .build((ctx, request) -> HttpResponse.of(CompletableFuture.completedFuture(ctx)
                         .thenCompose(this::serve)
-                        .exceptionally(failure ->
-                                ProblemMapper.response(failure, CallKind.READ).toHttpResponse())));
+                        .exceptionally(failure -> ProblemMapper.httpResponse(failure, CallKind.READ))));
     }
 
     private CompletableFuture<HttpResponse> serve(ServiceRequestContext ctx) {

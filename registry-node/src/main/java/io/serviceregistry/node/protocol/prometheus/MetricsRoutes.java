@@ -23,8 +23,6 @@ public final class MetricsRoutes implements HttpRoutes {
     private final ScrapeExecutor thread;
 
     /**
-     * Creates the route.
-     *
      * @param administration authorizes the request: a caller that may read the node's status may read its metrics
      * @param scrape renders the metrics for an {@code Accept} header
      * @param executor renders responses; may reject tasks

@@ -15,10 +15,8 @@ record ScrapeExecutor(Executor executor) {
             return HttpResponse.of(CompletableFuture.supplyAsync(page, executor));
             // A pool that cannot start a thread throws OutOfMemoryError.
         } catch (RejectedExecutionException | OutOfMemoryError e) {
-            return ProblemDetails.of(
-                            HttpStatus.SERVICE_UNAVAILABLE,
-                            "OVERLOADED",
-                            "too many pending scrapes, or the node is stopping: retry at the next scrape interval")
+            String detail = "too many pending scrapes, or the node is stopping: retry at the next scrape interval";
+            return ProblemDetails.of(HttpStatus.SERVICE_UNAVAILABLE, "OVERLOADED", detail)
                     .toHttpResponse();
         }
     }

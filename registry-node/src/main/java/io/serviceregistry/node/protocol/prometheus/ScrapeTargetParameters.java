@@ -5,17 +5,12 @@ import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.DiscoveryOperations.HealthFilter;
 import io.serviceregistry.node.api.operation.InstancesQuery;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters.Level;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The query parameters of a Prometheus service discovery request.
- *
- * @param endpoint if present, only endpoints with this name become scrape targets
- */
+/** The query of a Prometheus service discovery request. If {@code endpoint} is present, only endpoints of that name become targets. */
 record ScrapeTargetParameters(InstancesQuery query, Optional<String> endpoint) {
     private static final String NAMESPACE = "namespace";
     private static final String SERVICE = "service";
@@ -44,7 +39,7 @@ record ScrapeTargetParameters(InstancesQuery query, Optional<String> endpoint) {
                 Optional.ofNullable(given.get(SERVICE)),
                 filter(given.get(FILTER, "healthy")),
                 given.get(SELECTOR, ""),
-                new ReadConsistencyParameters(Level.LOCAL, 0, 0));
+                ReadConsistencyParameters.LOCAL);
         return new ScrapeTargetParameters(query, Optional.ofNullable(given.get(ENDPOINT)));
     }
 

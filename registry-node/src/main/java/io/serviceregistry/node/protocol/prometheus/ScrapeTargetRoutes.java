@@ -76,13 +76,10 @@ public final class ScrapeTargetRoutes implements HttpRoutes {
                     out -> TargetGroupWriter.write(result.instances(), endpoint, out));
             return StalenessHeader.addTo(MemoryLimitedResponses.send(ctx, HEADERS, body), result.from());
         } catch (ResponseMemoryException e) {
-            return new ProblemDetails(
-                            HttpStatus.TOO_MANY_REQUESTS,
-                            "TOO_MANY_TARGETS",
-                            "the target list exceeds " + e.limit()
-                                    + " bytes: filter it by service, selector or endpoint",
-                            Map.of("limit", Long.toString(e.limit())))
-                    .toHttpResponse();
+            String detail =
+                    "the target list exceeds " + e.limit() + " bytes: filter it by service, selector or endpoint";
+            Map<String, String> limit = Map.of("limit", Long.toString(e.limit()));
+            return new ProblemDetails(HttpStatus.TOO_MANY_REQUESTS, "TOO_MANY_TARGETS", detail, limit).toHttpResponse();
         }
     }
 }

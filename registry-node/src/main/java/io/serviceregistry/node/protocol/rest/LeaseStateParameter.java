@@ -11,7 +11,6 @@ import io.serviceregistry.proto.v1.Instance;
  * that a response stays the same until the catalog changes.
  */
 final class LeaseStateParameter {
-    /** The query parameter that requests lease state. */
     static final String PARAMETER = "with_lease_state";
 
     /** The gRPC request field, which has the opposite meaning. */
@@ -27,7 +26,6 @@ final class LeaseStateParameter {
                         .anyMatch(field -> field.getMessageType().equals(Instance.getDescriptor()));
     }
 
-    /** Returns true if the query requests lease state. */
     static boolean isRequested(QueryParams query) {
         return FieldValueParser.bool(PARAMETER, RestRequestReader.singleValue(query, PARAMETER, "false"));
     }

@@ -19,13 +19,9 @@ final class OneofChecks {
     static void requireUnset(Message.Builder parent, FieldDescriptor field, String path) {
         OneofDescriptor oneof = field.getRealContainingOneof();
         if (oneof != null && parent.hasOneof(oneof)) {
-            throw FieldValidationException.describing(
-                    path,
-                    "given beside " + parent.getOneofFieldDescriptor(oneof).getName(),
-                    "at most one of "
-                            + oneof.getFields().stream()
-                                    .map(FieldDescriptor::getName)
-                                    .toList());
+            String other = parent.getOneofFieldDescriptor(oneof).getName();
+            var names = oneof.getFields().stream().map(FieldDescriptor::getName).toList();
+            throw FieldValidationException.describing(path, "given beside " + other, "at most one of " + names);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Builds the OpenAPI 3.1 document of the HTTP port. The REST API is generated from the protobuf schema, its annotations and its comments,
@@ -31,16 +32,12 @@ final class OpenApiDocument {
                 .put("version", "v1")
                 .put("description", INFO);
         ObjectNode paths = document.putObject("paths");
-        bindings.forEach(binding -> path(paths, binding.path().displayName())
+        bindings.forEach(binding -> paths.withObjectProperty(binding.path().displayName())
                 .set(binding.http().name().toLowerCase(Locale.ROOT), operation(binding)));
         ObjectNode components = document.putObject("components");
         schemas.all().set("Problem", problem());
         components.set("schemas", schemas.all());
-        components
-                .putObject("securitySchemes")
-                .putObject("token")
-                .put("type", "http")
-                .put("scheme", "bearer");
+        components.withObject("/securitySchemes/token").put("type", "http").put("scheme", "bearer");
         ArrayNode security = document.putArray("security");
         security.addObject().putArray("token");
         security.addObject(); // the token is optional while access control is not enforced
@@ -56,10 +53,6 @@ final class OpenApiDocument {
         }
     }
 
-    private static ObjectNode path(ObjectNode paths, String text) {
-        return paths.get(text) instanceof ObjectNode known ? known : paths.putObject(text);
-    }
-
     private ObjectNode operation(RestBinding binding) {
         MethodDescriptor method = binding.method();
         ObjectNode operation = JsonNodeFactory.instance.objectNode();
@@ -68,25 +61,16 @@ final class OpenApiDocument {
         operation.put("description", comments.of(method.getFullName()));
         parameters(operation.putArray("parameters"), binding);
         if (binding.body()) {
-            operation
-                    .putObject("requestBody")
-                    .put("required", true)
-                    .putObject("content")
-                    .putObject("application/json")
-                    .set("schema", schemas.reference(method.getInputType()));
+            ObjectNode body = operation.putObject("requestBody").put("required", true);
+            content(body, "application/json").set("schema", schemas.reference(method.getInputType()));
         }
         ObjectNode responses = operation.putObject("responses");
         describeResponse(responses.putObject("200"), binding);
         if (EntityTag.appliesTo(binding)) {
             responses.putObject("304").put("description", "Not modified.");
         }
-        responses
-                .putObject("default")
-                .put("description", "An error.")
-                .putObject("content")
-                .putObject("application/problem+json")
-                .putObject("schema")
-                .put("$ref", "#/components/schemas/Problem");
+        ObjectNode error = responses.putObject("default").put("description", "An error.");
+        content(error, "application/problem+json").putObject("schema").put("$ref", "#/components/schemas/Problem");
         return operation;
     }
 
@@ -113,38 +97,30 @@ final class OpenApiDocument {
 
     private ObjectNode parameter(ArrayNode parameters, RestRequestReader reader, String name) {
         FieldDescriptor field = reader.parameters().field(name);
-        ObjectNode parameter = parameters.addObject();
-        parameter.put("name", name);
+        ObjectNode parameter = parameters.addObject().put("name", name);
         parameter.put("description", comments.of(field.getFullName()));
-        parameter.set("schema", schemas.parameter(field));
-        return parameter;
+        return parameter.set("schema", schemas.parameter(field));
     }
 
     private void describeResponse(ObjectNode response, RestBinding binding) {
         ObjectNode message = schemas.reference(binding.method().getOutputType());
         if (binding.isLongPoll()) {
             response.put("description", "The next update of the watch, and the position to resume from.");
-            ObjectNode poll =
-                    response.putObject("content").putObject("application/json").putObject("schema");
+            ObjectNode poll = content(response, "application/json").putObject("schema");
             poll.put("type", "object");
             ObjectNode properties = poll.putObject("properties");
-            properties.putObject("cluster_id").put("type", "string");
-            properties.putObject("founding_id").put("type", "string");
-            properties.putObject("revision").put("type", "string");
+            addStrings(properties, "cluster_id", "founding_id", "revision");
             properties.putObject("responses").put("type", "array").set("items", message);
         } else if (binding.method().isServerStreaming()) {
+            String type = binding.method().getOutputType().getName();
             response.put(
                     "description",
-                    "Server-sent events. The data of each is a "
-                            + binding.method().getOutputType().getName()
+                    "Server-sent events. The data of each is a " + type
                             + "; that of the final event, `error`, is a Problem.");
-            response.putObject("content")
-                    .putObject("text/event-stream")
-                    .putObject("schema")
-                    .put("type", "string");
+            content(response, "text/event-stream").putObject("schema").put("type", "string");
         } else {
             response.put("description", "Success.");
-            response.putObject("content").putObject("application/json").set("schema", message);
+            content(response, "application/json").set("schema", message);
         }
     }
 
@@ -152,20 +128,20 @@ final class OpenApiDocument {
         ObjectNode problem = JsonNodeFactory.instance.objectNode().put("type", "object");
         problem.put("description", "An error in the format of RFC 9457.");
         ObjectNode properties = problem.putObject("properties");
-        for (String name : List.of("type", "title", "detail")) {
-            properties.putObject(name).put("type", "string");
-        }
+        addStrings(properties, "type", "title", "detail");
         properties.putObject("status").put("type", "integer");
-        properties
-                .putObject("reason")
-                .put("type", "string")
-                .put("description", "The stable error code, as in `ErrorReason`.");
-        properties
-                .putObject("particulars")
-                .put("type", "object")
-                .putObject("additionalProperties")
-                .put("type", "string");
+        ObjectNode reason = properties.putObject("reason").put("type", "string");
+        reason.put("description", "The stable error code, as in `ErrorReason`.");
+        addStrings(properties.putObject("particulars").put("type", "object"), "additionalProperties");
         return problem;
+    }
+
+    private static void addStrings(ObjectNode schemas, String... names) {
+        Stream.of(names).forEach(name -> schemas.putObject(name).put("type", "string"));
+    }
+
+    private static ObjectNode content(ObjectNode parent, String mediaType) {
+        return parent.putObject("content").putObject(mediaType);
     }
 
     @Override

@@ -28,8 +28,7 @@ final class OpenApiSchemas {
     ObjectNode reference(Descriptor message) {
         String name = name(message);
         if (!all.has(name)) {
-            ObjectNode schema = all.putObject(name);
-            schema.put("type", "object");
+            ObjectNode schema = all.putObject(name).put("type", "object");
             describe(schema, message.getFullName());
             ObjectNode properties = schema.putObject("properties");
             message.getFields().forEach(field -> properties.set(field.getName(), property(field)));
@@ -40,13 +39,10 @@ final class OpenApiSchemas {
     private ObjectNode property(FieldDescriptor field) {
         ObjectNode schema;
         if (field.isMapField()) {
-            schema = type("object");
-            schema.set("additionalProperties", value(field.getMessageType().findFieldByNumber(2)));
-        } else if (field.isRepeated()) {
-            schema = type("array");
-            schema.set("items", value(field));
+            FieldDescriptor entryValue = field.getMessageType().findFieldByNumber(2);
+            schema = type("object").set("additionalProperties", value(entryValue));
         } else {
-            schema = value(field);
+            schema = field.isRepeated() ? type("array").set("items", value(field)) : value(field);
         }
         describe(schema, field.getFullName());
         return schema;
@@ -61,8 +57,7 @@ final class OpenApiSchemas {
     private ObjectNode reference(EnumDescriptor type) {
         String name = name(type);
         if (!all.has(name)) {
-            ObjectNode schema = all.putObject(name);
-            schema.put("type", "string");
+            ObjectNode schema = all.putObject(name).put("type", "string");
             StringBuilder values = new StringBuilder(comments.of(type.getFullName()));
             type.getValues().forEach(value -> {
                 schema.withArray("enum").add(value.getName());
@@ -86,12 +81,7 @@ final class OpenApiSchemas {
             FieldValueParser.shortNames(field.getEnumType())
                     .forEach(name -> schema.withArray("enum").add(name));
         }
-        if (!field.isRepeated()) {
-            return schema;
-        }
-        ObjectNode list = type("array");
-        list.set("items", schema);
-        return list;
+        return field.isRepeated() ? type("array").set("items", schema) : schema;
     }
 
     /** Returns the schema of a scalar. 64-bit numbers are strings, because many JSON parsers lose precision on them. */

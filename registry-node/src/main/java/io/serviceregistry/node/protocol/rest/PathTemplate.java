@@ -52,11 +52,7 @@ record PathTemplate(String text) {
                 .toList();
     }
 
-    /**
-     * Returns the values of the path variables by field name.
-     *
-     * @param rawPath a matching path, still percent-encoded, so that a slash within a value is not a separator
-     */
+    /** Returns the path variables by field name. {@code rawPath} is still percent-encoded, so a slash in a value is no separator. */
     Map<String, String> values(String rawPath) {
         String[] mine = segments(text);
         String[] given = segments(RawRequestPath.unescape(rawPath));

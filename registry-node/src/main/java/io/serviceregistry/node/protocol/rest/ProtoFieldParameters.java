@@ -40,7 +40,6 @@ final class ProtoFieldParameters {
         return fieldPaths.keySet();
     }
 
-    /** Returns the protobuf field of a parameter. */
     FieldDescriptor field(String name) {
         List<FieldDescriptor> fieldPath = fieldPath(name);
         return fieldPath.get(fieldPath.size() - 1);

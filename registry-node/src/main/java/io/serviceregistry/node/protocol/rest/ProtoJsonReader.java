@@ -48,16 +48,13 @@ final class ProtoJsonReader {
         if (field != null) {
             return field;
         }
-        return message.getFields().stream()
-                .filter(each -> each.getJsonName().equals(name))
-                .findFirst()
-                .orElseThrow(() -> FieldValidationException.describing(
-                        path,
-                        value.toString(),
-                        "a field that there is: one of "
-                                + message.getFields().stream()
-                                        .map(FieldDescriptor::getName)
-                                        .toList()));
+        for (FieldDescriptor each : message.getFields()) {
+            if (each.getJsonName().equals(name)) {
+                return each;
+            }
+        }
+        var names = message.getFields().stream().map(FieldDescriptor::getName).toList();
+        throw FieldValidationException.describing(path, value.toString(), "a field that there is: one of " + names);
     }
 
     private static void set(Message.Builder message, FieldDescriptor field, String path, JsonNode json) {

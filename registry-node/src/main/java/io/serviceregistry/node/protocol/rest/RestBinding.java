@@ -69,7 +69,6 @@ record RestBinding(MethodDescriptor method, HttpMethod http, PathTemplate path, 
         return subject.substring(0, 1).toUpperCase(Locale.ROOT) + subject.substring(1);
     }
 
-    /** Returns whether the binding is a read or a write. */
     CallKind kind() {
         return http == HttpMethod.GET ? CallKind.READ : CallKind.WRITE;
     }

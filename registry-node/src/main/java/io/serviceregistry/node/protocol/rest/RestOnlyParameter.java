@@ -3,22 +3,14 @@ package io.serviceregistry.node.protocol.rest;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A query parameter or header of the REST API that has no field in the protobuf schema.
- *
- * @param type the JSON Schema type name
- */
+/** A query parameter or header of the REST API that has no field in the protobuf schema. {@code type} is a JSON Schema type name. */
 record RestOnlyParameter(String name, boolean inQuery, String type, String description) {
-    /** Returns the HTTP-only parameters of a binding. */
     static List<RestOnlyParameter> of(RestBinding binding) {
         List<RestOnlyParameter> extras = new ArrayList<>();
         if (LeaseStateParameter.appliesTo(binding)) {
-            extras.add(new RestOnlyParameter(
-                    LeaseStateParameter.PARAMETER,
-                    true,
-                    "boolean",
-                    "If true, includes `renewals` and `lease_remaining_millis`, which change with each"
-                            + " renewal. The response then has no ETag."));
+            String description = "If true, includes `renewals` and `lease_remaining_millis`, which change with each"
+                    + " renewal. The response then has no ETag.";
+            extras.add(new RestOnlyParameter(LeaseStateParameter.PARAMETER, true, "boolean", description));
         }
         if (EntityTag.appliesTo(binding)) {
             extras.add(header(

@@ -1,7 +1,6 @@
 package io.serviceregistry.node.protocol.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.QueryParams;
@@ -73,7 +72,6 @@ final class RestRequestReader {
         return values.isEmpty() ? defaultValue : values.get(0);
     }
 
-    /** Returns the names of the allowed query parameters. */
     Set<String> queryNames() {
         return queryNames;
     }
@@ -100,11 +98,6 @@ final class RestRequestReader {
                     request.content().length() + " bytes",
                     "none: " + binding.http() + " takes parameters alone");
         }
-    }
-
-    /** Fills a request from the path and query. Throws {@link FieldValidationException} if they are invalid. */
-    void read(String rawPath, QueryParams query, Message.Builder request) {
-        read(rawPath, query, MissingNode.getInstance(), request);
     }
 
     /** Fills a request from the path, the query and the body, which may be a missing node. */

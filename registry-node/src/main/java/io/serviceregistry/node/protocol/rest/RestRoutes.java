@@ -42,8 +42,6 @@ public final class RestRoutes implements HttpRoutes {
     private @Nullable CompletableFuture<HttpData> openApi;
 
     /**
-     * Creates the routes.
-     *
      * @param executor serializes responses to JSON; must not be blocked by other work
      * @param random adds jitter to the reconnect delays of watch clients; must be thread-safe
      */

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.protocol.rest;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.QueryParams;
@@ -51,8 +52,8 @@ record RestWatchHandler(
             }
             ctx.clearRequestTimeout(); // the stream ends when the client disconnects or stops reading
             SseReconnectPolicy reconnect = SseReconnectPolicy.of(request.headers(), jitter);
-            return start(
-                    ctx, watch, new SseWatchResponse(ctx, printer, new ResumePointTracker(watch.build()), reconnect));
+            ResumePointTracker ids = new ResumePointTracker(watch.build());
+            return start(ctx, watch, new SseWatchResponse(ctx, printer, ids, reconnect));
         });
     }
 
@@ -93,18 +94,14 @@ record RestWatchHandler(
 
     private WatchRequest.Builder read(ServiceRequestContext ctx, QueryParams query) {
         WatchRequest.Builder watch = WatchRequest.newBuilder();
-        reader.read(ctx.rawPath(), query, watch);
+        reader.read(ctx.rawPath(), query, MissingNode.getInstance(), watch);
         return watch;
     }
 
     private HttpResponse start(ServiceRequestContext ctx, WatchRequest.Builder watch, StreamedWatchResponse out) {
         RequestMetricsDecorator.markLongLived(ctx);
-        out.start(calls.open(
-                HttpCallerResolver.of(ctx),
-                MemoryLimitedResponses.reservation(ctx),
-                binding.method(),
-                watch.build(),
-                out));
+        var reservation = MemoryLimitedResponses.reservation(ctx);
+        out.start(calls.open(HttpCallerResolver.of(ctx), reservation, binding.method(), watch.build(), out));
         return out.response();
     }
 

@@ -58,11 +58,8 @@ record UnaryRestHandler(
         if (LeaseStateParameter.appliesTo(binding) && !withLeaseState) {
             LeaseStateParameter.exclude(message);
         }
-        return calls.call(
-                        HttpCallerResolver.of(ctx),
-                        MemoryLimitedResponses.reservation(ctx),
-                        binding.method(),
-                        message.build())
+        var reservation = MemoryLimitedResponses.reservation(ctx);
+        return calls.call(HttpCallerResolver.of(ctx), reservation, binding.method(), message.build())
                 .thenApplyAsync(
                         // Skips serialization if the client has disconnected or timed out, so that it does not delay
                         // other responses.

@@ -26,13 +26,10 @@ record DiscoverParameters(DiscoveryQuery query, InstanceOrder order, int limit) 
     private static final Map<String, Level> LEVELS = Map.of("linearizable", Level.LINEARIZABLE, "local", Level.LOCAL);
 
     static DiscoverParameters read(String service, QueryParams parameters) {
+        ServiceKey key = new ServiceKey("", service);
+        String selector = selector(parameters);
         DiscoveryQuery query = new DiscoveryQuery(
-                new ServiceKey("", service),
-                HealthFilter.HEALTHY,
-                selector(parameters),
-                PreferredZone.NONE,
-                PageRequest.ALL,
-                consistency(parameters));
+                key, HealthFilter.HEALTHY, selector, PreferredZone.NONE, PageRequest.ALL, consistency(parameters));
         return new DiscoverParameters(
                 query, choice("order", parameters, InstanceOrder.BY_ID, InstanceOrder.BY_NAME), limit(parameters));
     }

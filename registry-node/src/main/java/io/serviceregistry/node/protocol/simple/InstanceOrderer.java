@@ -23,8 +23,6 @@ final class InstanceOrderer {
 
     private final RandomGenerator random;
     private final Map<ServiceKey, Integer> counters = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<ServiceKey, Integer> eldest) {
             return size() > MAX_SERVICES;

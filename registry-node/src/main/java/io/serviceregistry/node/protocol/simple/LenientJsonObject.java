@@ -34,7 +34,6 @@ record LenientJsonObject(ObjectNode json, String path) {
         return json.hasNonNull(name);
     }
 
-    /** Returns a required string field. */
     String text(String name) {
         if (!has(name)) {
             throw FieldValidationException.describing(path + name, "absent", "present");
@@ -42,7 +41,6 @@ record LenientJsonObject(ObjectNode json, String path) {
         return text(path + name, json.path(name));
     }
 
-    /** Returns a required integer field. */
     long number(String name, long min, long max) {
         return findNumber(name, min, max)
                 .orElseThrow(() -> FieldValidationException.describing(path + name, "absent", "present"));

@@ -36,12 +36,10 @@ enum SimpleApiBodyFormat {
         return !named && (body.has("host") || body.has("port")) ? NAME_HOST_PORT : SERVICE_ADDRESS;
     }
 
-    /** Returns the name of the JSON field that holds the service name. */
     String serviceField() {
         return serviceField;
     }
 
-    /** Returns the name of the JSON field that holds the instance's address. */
     String addressField() {
         return addressField;
     }

@@ -36,7 +36,7 @@ record SimpleApiInstanceRef(SimpleApiBodyFormat format, InstanceKey key, String 
         if (address.length() > MAX_ADDRESS || !ParsedEndpoint.isValid(uri)) {
             throw new FieldValidationException(format.addressField(), address, ADDRESS_RULE);
         }
-        return new SimpleApiInstanceRef(format, key(service, address), address, uri);
+        return new SimpleApiInstanceRef(format, InstanceKey.of("", service, address), address, uri);
     }
 
     private static SimpleApiInstanceRef byHost(String service, LenientJsonObject body) {
@@ -49,10 +49,7 @@ record SimpleApiInstanceRef(SimpleApiBodyFormat format, InstanceKey key, String 
         if (!(isIpv6 || HOST_NAME.matcher(host).matches()) || !ParsedEndpoint.isValid(uri)) {
             throw new FieldValidationException("host", host, HOST_RULE);
         }
-        return new SimpleApiInstanceRef(SimpleApiBodyFormat.NAME_HOST_PORT, key(service, bare + ':' + port), uri, uri);
-    }
-
-    private static InstanceKey key(String service, String instanceId) {
-        return InstanceKey.of("", service, instanceId);
+        return new SimpleApiInstanceRef(
+                SimpleApiBodyFormat.NAME_HOST_PORT, InstanceKey.of("", service, bare + ':' + port), uri, uri);
     }
 }

@@ -19,8 +19,7 @@ final class SimpleApiResponses {
 
     /** Runs an API operation and returns its response, or the error response if it fails. */
     static HttpResponse respond(CallKind kind, Supplier<CompletableFuture<HttpResponse>> call) {
-        return HttpResponse.of(
-                catching(call, failure -> ProblemMapper.response(failure, kind).toHttpResponse()));
+        return HttpResponse.of(catching(call, failure -> ProblemMapper.httpResponse(failure, kind)));
     }
 
     /** Parses the JSON body, passes it to a write operation, and returns the response. */

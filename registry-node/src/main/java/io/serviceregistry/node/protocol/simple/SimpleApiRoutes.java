@@ -1,5 +1,10 @@
 package io.serviceregistry.node.protocol.simple;
 
+import static com.linecorp.armeria.common.HttpMethod.DELETE;
+import static com.linecorp.armeria.common.HttpMethod.GET;
+import static com.linecorp.armeria.common.HttpMethod.POST;
+import static com.linecorp.armeria.common.HttpMethod.PUT;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpMethod;
@@ -35,12 +40,7 @@ public final class SimpleApiRoutes implements HttpRoutes {
     private final SimpleDiscoveryHandler discovery;
     private final Supplier<NodeStatusReport> status;
 
-    /**
-     * Creates the routes.
-     *
-     * @param status must not block
-     * @param random shuffles instances in responses; must be thread-safe
-     */
+    /** {@code status} must not block. {@code random} shuffles the instances in responses, and must be thread-safe. */
     public SimpleApiRoutes(
             RegistrationOperations registrations,
             DiscoveryOperations discovery,
@@ -57,32 +57,21 @@ public final class SimpleApiRoutes implements HttpRoutes {
         post(server, "/register", registrations::register);
         post(server, "/heartbeat", registrations::renew);
         post(server, "/deregister", registrations::deregister);
-        addRoute(
-                server,
-                HttpMethod.PUT,
-                "/heartbeat/{id}",
-                ctx -> registrations.renewById(HttpCallerResolver.of(ctx), name(ctx)));
-        addRoute(
-                server,
-                HttpMethod.DELETE,
-                "/deregister/{id}",
-                ctx -> registrations.deregisterById(HttpCallerResolver.of(ctx), name(ctx)));
-        addRoute(server, HttpMethod.GET, "/discover/{service}", ctx -> discovery.discover(ctx, name(ctx)));
-        addRoute(server, HttpMethod.GET, "/services", discovery::services);
-        addRoute(server, HttpMethod.GET, "/services/{service}/instances", ctx -> discovery.instances(ctx, name(ctx)));
-        addRoute(server, HttpMethod.GET, "/health", ctx -> health());
+        addRoute(server, PUT, "/heartbeat/{id}", ctx -> registrations.renewById(ctx, name(ctx)));
+        addRoute(server, DELETE, "/deregister/{id}", ctx -> registrations.deregisterById(ctx, name(ctx)));
+        addRoute(server, GET, "/discover/{service}", ctx -> discovery.discover(ctx, name(ctx)));
+        addRoute(server, GET, "/services", discovery::services);
+        addRoute(server, GET, "/services/{service}/instances", ctx -> discovery.instances(ctx, name(ctx)));
+        addRoute(server, GET, "/health", ctx -> health());
     }
 
     private static void post(
             ServerBuilder server,
             String path,
             BiFunction<ApiCaller, LenientJsonObject, CompletableFuture<HttpResponse>> call) {
-        addRoute(
-                server,
-                HttpMethod.POST,
-                path,
-                (ctx, request) -> SimpleApiResponses.respondWithBody(
-                        request, body -> call.apply(HttpCallerResolver.of(ctx), body)));
+        HttpService service = (ctx, request) ->
+                SimpleApiResponses.respondWithBody(request, body -> call.apply(HttpCallerResolver.of(ctx), body));
+        addRoute(server, POST, path, service);
     }
 
     private static void addRoute(
@@ -93,7 +82,7 @@ public final class SimpleApiRoutes implements HttpRoutes {
     private static void addRoute(ServerBuilder server, HttpMethod method, String path, HttpService service) {
         server.route().methods(method).path(path).build((ctx, request) -> {
             RequestMetricsDecorator.setOperation(ctx, method + " " + path);
-            if (method != HttpMethod.GET) {
+            if (method != GET) {
                 try {
                     ConditionalHeaders.requireNone(request.headers(), "none: only the calls of /v1/ have conditions");
                 } catch (FieldValidationException e) {

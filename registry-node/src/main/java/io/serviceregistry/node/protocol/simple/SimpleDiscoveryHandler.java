@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Handles the read endpoints of the simple HTTP API: looking up one service and listing all services. */
 record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer orderer) {
@@ -76,14 +77,11 @@ record SimpleDiscoveryHandler(DiscoveryOperations discovery, InstanceOrderer ord
             DiscoverParameters params = DiscoverParameters.read(service, ctx.queryParams());
             return lookUp(HttpCallerResolver.of(ctx), params).thenCompose(result -> {
                 long size = Math.min(params.limit(), result.from().view().sizeOf(result.service()));
-                return MemoryLimitedResponses.build(
-                        ctx,
-                        size * INSTANCE_BYTES,
-                        () -> select(result, params)
-                                .map(instances -> StalenessHeader.addTo(
-                                        ok(ctx, toJson.apply(instances, json(result))), result.from()))
-                                .orElseGet(() ->
-                                        SimpleApiResponses.notFound("no instance of " + service + " is registered")));
+                Supplier<HttpResponse> response = () -> select(result, params)
+                        .map(instances ->
+                                StalenessHeader.addTo(ok(ctx, toJson.apply(instances, json(result))), result.from()))
+                        .orElseGet(() -> SimpleApiResponses.notFound("no instance of " + service + " is registered"));
+                return MemoryLimitedResponses.build(ctx, size * INSTANCE_BYTES, response);
             });
         });
     }

@@ -37,7 +37,6 @@ record SimpleInstanceJson(long nowMillis) {
         return list;
     }
 
-    /** Returns true if the instance has an endpoint. */
     static boolean hasAddress(InstanceView instance) {
         return !instance.instance().spec().endpoints().isEmpty();
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -15,6 +16,7 @@ import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.node.protocol.http.HttpCallerResolver;
 import io.serviceregistry.node.protocol.http.ProblemMapper;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -57,11 +59,13 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
                         }));
     }
 
-    HttpResponse renewById(ApiCaller caller, String id) {
+    HttpResponse renewById(ServiceRequestContext ctx, String id) {
+        ApiCaller caller = HttpCallerResolver.of(ctx);
         return byId(id, key -> renewals.renew(caller, key).thenApply(done -> statusResponse(id, "ok")));
     }
 
-    HttpResponse deregisterById(ApiCaller caller, String id) {
+    HttpResponse deregisterById(ServiceRequestContext ctx, String id) {
+        ApiCaller caller = HttpCallerResolver.of(ctx);
         return byId(
                 id,
                 key -> registrations
@@ -115,17 +119,13 @@ record SimpleRegistrationHandler(RegistrationOperations registrations, RenewByKe
     }
 
     private static HttpResponse statusResponse(SimpleApiInstanceRef target, String status, String message) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("status", status);
-        json.put("message", message + ' ' + target.address());
-        return SimpleApiResponses.ok(json);
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("status", status);
+        return SimpleApiResponses.ok(json.put("message", message + ' ' + target.address()));
     }
 
     private static HttpResponse statusResponse(String id, String status) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("id", id);
-        json.put("status", status);
-        return SimpleApiResponses.ok(json);
+        return SimpleApiResponses.ok(json.put("id", id).put("status", status));
     }
 
     private static String service(SimpleApiInstanceRef target) {

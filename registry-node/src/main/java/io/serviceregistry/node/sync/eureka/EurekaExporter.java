@@ -150,11 +150,8 @@ final class EurekaExporter implements Reconciler.Adapter<Name, EurekaListEntry, 
     public void put(Map<Name, EurekaListEntry> originals, BiConsumer<Name, String> rejected) throws IOException {
         for (List<EurekaListEntry> batch : batches(originals.values().stream())) {
             batch.forEach(listed -> track(listed, false));
-            Map<Name, Integer> overrides = send(
-                    batch.stream()
-                            .filter(listed -> !ids.hasOverriddenCopy(listed))
-                            .toList(),
-                    this::overrideCall);
+            var overridable = batch.stream().filter(listed -> !ids.hasOverriddenCopy(listed));
+            Map<Name, Integer> overrides = send(overridable.toList(), this::overrideCall);
             Map<Name, Integer> statuses = send(batch, listed -> EurekaPeerClient.call("Register", toRegister(listed)));
             for (EurekaListEntry listed : batch) {
                 Name name = listed.name();
@@ -180,11 +177,9 @@ final class EurekaExporter implements Reconciler.Adapter<Name, EurekaListEntry, 
     private void cancel(Stream<EurekaListEntry> instances, BiConsumer<Name, String> rejected) throws IOException {
         for (List<EurekaListEntry> batch : batches(instances)) {
             Map<Name, Integer> heartbeats = send(batch, "Heartbeat");
-            Map<Name, Integer> statuses = send(
-                    batch.stream()
-                            .filter(each -> heartbeats.getOrDefault(each.name(), HTTP_OK) != HTTP_CONFLICT)
-                            .toList(),
-                    "Cancel");
+            var unchanged =
+                    batch.stream().filter(each -> heartbeats.getOrDefault(each.name(), HTTP_OK) != HTTP_CONFLICT);
+            Map<Name, Integer> statuses = send(unchanged.toList(), "Cancel");
             batch.stream()
                     .map(EurekaListEntry::name)
                     .filter(name -> isDone(name, statuses, rejected))

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.linecorp.armeria.common.AggregatedHttpRequest;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.MediaType;
@@ -83,6 +84,7 @@ class RestRequestsFuzzTest {
                 query -> reader.read(
                         discover.path().displayName(),
                         QueryParams.fromQueryString(query),
+                        MissingNode.getInstance(),
                         DiscoverRequest.newBuilder()));
     }
 

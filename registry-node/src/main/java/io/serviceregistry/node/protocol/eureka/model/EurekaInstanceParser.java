@@ -64,10 +64,7 @@ public final class EurekaInstanceParser {
         return new EurekaInstance(json, false);
     }
 
-    /**
-     * Returns metadata as JSON, without {@code @class}, which Java clients read as a type name, and without the empty key, which XML cannot
-     * represent.
-     */
+    /** Returns metadata as JSON. Omits {@code @class}, which Java clients read as a type name, and the empty key, which XML forbids. */
     static ObjectNode metadata(Map<String, String> entries) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         entries.forEach(json::put);
@@ -88,10 +85,7 @@ public final class EurekaInstanceParser {
         return id;
     }
 
-    /**
-     * Parses a port given as a number, as Eureka's {@code $} and {@code @enabled}, or with the Java field names {@code port} and
-     * {@code enabled}.
-     */
+    /** Parses a port: a number, Eureka's {@code $} and {@code @enabled}, or the Java field names {@code port} and {@code enabled}. */
     private static ObjectNode port(EurekaJsonObject instance, String name, int defaultNumber, boolean defaultEnabled) {
         EurekaJsonObject port = new EurekaJsonObject(instance.json().path(name), name + '.');
         boolean hasNumber = !port.text("$", port.text("port")).isEmpty();

@@ -66,8 +66,8 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
                 fractionalApps.add(app);
             }
         });
-        all.sort(Comparator.comparing(
-                EurekaListEntry::name)); // linear time, unless letter case changes the catalog's order
+        // Takes linear time, unless letter case changes the catalog's order.
+        all.sort(Comparator.comparing(EurekaListEntry::name));
         return IntStream.range(0, all.size())
                 .filter(i -> i == all.size() - 1 || all.get(i).name.compareTo(all.get(i + 1).name) != 0)
                 .mapToObj(all::get)
@@ -77,7 +77,6 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
                 .toList();
     }
 
-    /** Returns the entries of {@link #sorted}, keyed by name. */
     public static SortedMap<Name, EurekaListEntry> byName(Stream<InstanceView> instances) {
         SortedMap<Name, EurekaListEntry> all = new TreeMap<>();
         sorted(instances).forEach(listed -> all.put(listed.name, listed));
@@ -140,15 +139,14 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
     public EurekaInstance toEureka() {
         EurekaInstance own = EurekaMapper.instance(instance());
         StatusOverride override = view.override();
-        EurekaInstance toEureka = own.withStatus(
-                status(),
-                override == null
-                        ? own.override()
-                        : EurekaStatus.of(override.status().effective()));
+        EurekaStatus overridden = override == null
+                ? own.override()
+                : EurekaStatus.of(override.status().effective());
+        EurekaInstance listed = own.withStatus(status(), overridden);
         int weight = instance().spec().weight();
         return weightUnit != 1 && weight == EurekaMapper.weight(own)
-                ? toEureka
-                : toEureka.plusMetadata(Map.of("weight", Integer.toString(weight / weightUnit)));
+                ? listed
+                : listed.plusMetadata(Map.of("weight", Integer.toString(weight / weightUnit)));
     }
 
     public ObjectNode json() {

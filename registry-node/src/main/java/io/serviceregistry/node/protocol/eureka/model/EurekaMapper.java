@@ -124,10 +124,7 @@ public final class EurekaMapper {
         }
     }
 
-    /**
-     * Returns the endpoints of an instance. The first is the one that Eureka clients connect to: the host name, with the secure port if it
-     * is enabled.
-     */
+    /** Returns the endpoints, starting with the one that Eureka clients use: the host name, with the secure port if it is enabled. */
     private static List<Endpoint> endpoints(JsonNode json) {
         List<Endpoint> endpoints = new ArrayList<>(endpointsAt(json, "hostName"));
         endpointsAt(json, "ipAddr").stream()

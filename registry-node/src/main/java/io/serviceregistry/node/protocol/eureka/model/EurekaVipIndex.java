@@ -35,10 +35,7 @@ public final class EurekaVipIndex {
         return Stream.of(instance.json().path(field).asText().split(",")).map(String::strip);
     }
 
-    /**
-     * Returns the names under which an instance can be found through its VIPs, secure or not, without ports: {@code payments:7001} gives
-     * {@code payments}.
-     */
+    /** Returns the VIPs of an instance, secure or not, without their ports: {@code payments:7001} gives {@code payments}. */
     public static List<String> aliasesOf(EurekaInstance instance) {
         List<String> aliases = allOf(instance)
                 .filter(vip -> !vip.isEmpty())

@@ -4,10 +4,7 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Escapes metadata keys as XML element names, compatibly with Eureka. One invalid name would make the whole document unreadable for every
- * client.
- */
+/** Escapes metadata keys as XML element names, as Eureka does. One invalid name would make a document unreadable for every client. */
 public final class EurekaXmlNames {
     private static final Pattern ESCAPE = Pattern.compile("__|_-|_\\.(\\p{XDigit}{4})");
 

@@ -53,11 +53,7 @@ final class JsonSyntaxErrors {
     }
 
     private static String at(String text, int offset) {
-        long line = 1
-                + text.substring(0, offset)
-                        .chars()
-                        .filter(character -> character == '\n')
-                        .count();
+        long line = 1 + text.chars().limit(offset).filter(each -> each == '\n').count();
         int column = offset - text.lastIndexOf('\n', offset - 1);
         return "line " + line + ", column " + column + ": ";
     }
