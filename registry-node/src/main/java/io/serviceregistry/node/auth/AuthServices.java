@@ -29,11 +29,7 @@ public record AuthServices(
     private static final long FLUSH_INTERVAL_MILLIS = 500;
     private static final long SWEEP_INTERVAL_SECONDS = 10;
 
-    /**
-     * Creates the components and reads their files.
-     *
-     * @throws StartException if a file is unusable
-     */
+    /** Creates the components and reads their files. Throws if a file is unusable. */
     public static AuthServices of(AuthConfig config, RateLimitConfig budget, AuditConfig audit, Clock clock)
             throws StartException {
         OperatorTokens operators = new OperatorTokens(config.operators());
@@ -43,14 +39,10 @@ public record AuthServices(
                 : Optional.empty();
         Optional<JwtAuthenticator> jwts =
                 keys.map(known -> new JwtAuthenticator(config.jwt().orElseThrow(), known, rateLimiter, clock));
+        CallerAuthenticator authenticator = new CallerAuthenticator(operators, jwts, clock);
+        MissingPermissionTracker missing = new MissingPermissionTracker(clock);
         return new AuthServices(
-                config.enforced(),
-                operators,
-                keys,
-                new CallerAuthenticator(operators, jwts, clock),
-                rateLimiter,
-                new MissingPermissionTracker(clock),
-                new AuditLog(audit, clock));
+                config.enforced(), operators, keys, authenticator, rateLimiter, missing, new AuditLog(audit, clock));
     }
 
     /** Returns the access control state of a view, with enforcement turned on if this node's configuration requires it. */

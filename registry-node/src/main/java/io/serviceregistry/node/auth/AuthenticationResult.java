@@ -15,11 +15,7 @@ import java.util.function.BooleanSupplier;
  */
 public record AuthenticationResult(
         CallerIdentity identity, Optional<CredentialError> credentialError, BooleanSupplier stillValid) {
-    /**
-     * The reason why credentials are invalid. The text never quotes the credentials.
-     *
-     * @param retryable true if another node may be able to verify them
-     */
+    /** The reason why credentials are invalid, which never quotes them. If {@code retryable}, another node may verify them. */
     public record CredentialError(String reason, boolean retryable) {}
 
     static AuthenticationResult of(List<String> names, String address, BooleanSupplier stillValid) {

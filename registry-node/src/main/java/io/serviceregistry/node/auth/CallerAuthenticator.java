@@ -19,11 +19,7 @@ public final class CallerAuthenticator {
         this.clock = clock;
     }
 
-    /**
-     * Authenticates a caller.
-     *
-     * @throws RateLimitExceededException if the caller's address exceeds the rate limit for verifying new JWTs
-     */
+    /** Authenticates a caller. Throws {@link RateLimitExceededException} if its address has too many new JWTs verified per second. */
     public AuthenticationResult authenticate(RequestCredentials credentials, String address) {
         AuthenticationResult byToken = byToken(credentials, address);
         ClientCertificateIdentity certificate = credentials.certificate().orElse(null);

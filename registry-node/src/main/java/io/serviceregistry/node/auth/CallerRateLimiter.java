@@ -47,11 +47,7 @@ public final class CallerRateLimiter {
         }
     }
 
-    /**
-     * Counts a request against the caller's rate limit.
-     *
-     * @throws RateLimitExceededException if the limit is exceeded, in which case the request is not counted
-     */
+    /** Counts a request against the caller's rate limit, or throws {@link RateLimitExceededException} without counting it. */
     public void acquire(Kind kind, String caller) {
         int limit = limit(kind);
         Map<String, AtomicLong> buckets = Objects.requireNonNull(refilledAtNanos.get(kind));

@@ -7,11 +7,13 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKMatcher;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
+import io.serviceregistry.node.auth.AuthenticationResult.CredentialError;
 import io.serviceregistry.node.config.section.JwtConfig;
 import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.time.Clock;
 import java.text.ParseException;
 import java.util.Base64;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,10 +54,7 @@ final class JwtAuthenticator {
 
     private record VerifiedJwt(List<String> names, long expiresAtMillis, JWK key) {}
 
-    /** Thrown if a JWT is invalid or cannot be verified. */
     private static final class InvalidJwtException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         private final boolean retryable;
 
         InvalidJwtException(String reason, boolean retryable) {
@@ -83,10 +82,8 @@ final class JwtAuthenticator {
             return toResult(cached, address);
         }
         if (keys.current().isEmpty()) {
-            return AuthenticationResult.failed(
-                    address,
-                    new AuthenticationResult.CredentialError(
-                            "this node has not fetched the keys of the JWT issuer yet", true));
+            String reason = "this node has not fetched the keys of the JWT issuer yet";
+            return AuthenticationResult.failed(address, new CredentialError(reason, true));
         }
         try {
             VerifiedJwt verified = validate(parse(text), address);
@@ -95,8 +92,7 @@ final class JwtAuthenticator {
             }
             return toResult(verified, address);
         } catch (InvalidJwtException e) {
-            return AuthenticationResult.failed(
-                    address, new AuthenticationResult.CredentialError("the JWT " + e.getMessage(), e.retryable));
+            return AuthenticationResult.failed(address, new CredentialError("the JWT " + e.getMessage(), e.retryable));
         } catch (RateLimitExceededException e) {
             throw e;
             // Malformed headers and characters cause runtime exceptions.
@@ -149,11 +145,9 @@ final class JwtAuthenticator {
         require(claims.getExpirationTime() != null, "has no exp");
         long expiresAtMillis = claims.getExpirationTime().toInstant().toEpochMilli();
         require(clock.wallMillis() < expiresAtMillis, "has expired");
-        require(
-                claims.getNotBeforeTime() == null
-                        || claims.getNotBeforeTime().toInstant().toEpochMilli()
-                                <= clock.wallMillis() + CLOCK_SKEW_MILLIS,
-                "is not valid yet");
+        Date notBefore = claims.getNotBeforeTime();
+        long latestMillis = clock.wallMillis() + CLOCK_SKEW_MILLIS;
+        require(notBefore == null || notBefore.toInstant().toEpochMilli() <= latestMillis, "is not valid yet");
         return new VerifiedJwt(
                 names(claim(claims.getClaims(), config.claim())), expiresAtMillis, findSigningKey(jwt, address));
     }

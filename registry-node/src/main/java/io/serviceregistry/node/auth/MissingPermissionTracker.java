@@ -1,5 +1,6 @@
 package io.serviceregistry.node.auth;
 
+import io.serviceregistry.node.auth.AuthenticationResult.CredentialError;
 import io.serviceregistry.node.core.access.AccessPolicy;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -41,10 +42,7 @@ public final class MissingPermissionTracker {
     public record Report(List<MissingPermission> missing, boolean incomplete) {}
 
     private record RequestKey(
-            CallerIdentity caller,
-            Optional<AuthenticationResult.CredentialError> flaw,
-            String action,
-            RequiredPermission need) {}
+            CallerIdentity caller, Optional<CredentialError> error, String action, RequiredPermission need) {}
 
     private record Occurrences(long calls, long lastNanos) {}
 
@@ -56,10 +54,9 @@ public final class MissingPermissionTracker {
         this.clock = clock;
     }
 
-    /** Records a request whose caller lacks a permission. */
-    public synchronized void track(AuthenticationResult proof, String action, RequiredPermission need) {
+    public synchronized void track(AuthenticationResult caller, String action, RequiredPermission need) {
         entries.merge(
-                new RequestKey(proof.identity(), proof.credentialError(), action, need),
+                new RequestKey(caller.identity(), caller.credentialError(), action, need),
                 new Occurrences(1, clock.monotonicNanos()),
                 (before, now) -> new Occurrences(before.calls() + 1, now.lastNanos()));
         if (entries.size() > MAX_ENTRIES) {
@@ -80,21 +77,21 @@ public final class MissingPermissionTracker {
         }
         List<MissingPermission> found = new ArrayList<>();
         calls.forEach((call, when) -> {
-            Optional<Permissions> rights = access.asEnforced()
+            Optional<Permissions> permissions = access.asEnforced()
                     .permissionsOf(call.caller())
-                    .filter(any -> call.flaw().isEmpty());
-            if (rights.isEmpty() || !rights.get().withoutAnonymous().allows(call.need())) {
-                String missing = rights.isPresent()
+                    .filter(any -> call.error().isEmpty());
+            if (permissions.isEmpty() || !permissions.get().withoutAnonymous().allows(call.need())) {
+                String missing = permissions.isPresent()
                         ? call.need().toString()
                         : "a valid token"
-                                + call.flaw().map(flaw -> ": " + flaw.reason()).orElse("");
+                                + call.error()
+                                        .map(error -> ": " + error.reason())
+                                        .orElse("");
+                boolean asAnonymous =
+                        permissions.isPresent() && permissions.get().allows(call.need());
+                long ageMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos - when.lastNanos());
                 found.add(new MissingPermission(
-                        call.caller(),
-                        call.action(),
-                        missing,
-                        rights.isPresent() && rights.get().allows(call.need()),
-                        when.calls(),
-                        TimeUnit.NANOSECONDS.toMillis(nowNanos - when.lastNanos())));
+                        call.caller(), call.action(), missing, asAnonymous, when.calls(), ageMillis));
             }
         });
         Collections.reverse(found);

@@ -57,7 +57,6 @@ public final class OperatorTokens {
         }
     }
 
-    /** Returns true if an operators file is configured. */
     public boolean isConfigured() {
         return file.isPresent();
     }

@@ -4,8 +4,6 @@ import java.util.Locale;
 
 /** Thrown if a caller exceeds its rate limit. The request had no effect. */
 public final class RateLimitExceededException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final int limit;
 
     RateLimitExceededException(String caller, CallerRateLimiter.Kind kind, int limit) {

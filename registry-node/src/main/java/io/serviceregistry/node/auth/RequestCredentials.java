@@ -83,12 +83,10 @@ public final class RequestCredentials {
     }
 
     private static Token read(String text) {
-        return new Token(
-                text,
-                TokenFormat.hash(text),
-                text.startsWith(TokenFormat.PREFIX)
-                        ? Optional.of(CallerIdentity.TOKEN_PREFIX + TokenFormat.name(text))
-                        : Optional.empty());
+        Optional<String> name = text.startsWith(TokenFormat.PREFIX)
+                ? Optional.of(CallerIdentity.TOKEN_PREFIX + TokenFormat.name(text))
+                : Optional.empty();
+        return new Token(text, TokenFormat.hash(text), name);
     }
 
     /** Returns true if the request has an {@code Authorization} header, even one without a token. */

@@ -74,7 +74,7 @@ public final class Main {
     private static void run(NodeArguments arguments) throws StartException, InterruptedException {
         NodeConfig config = load(arguments);
         LoggingConfigurator.apply(config.log());
-        FaultHandler faults = new HaltingFaultHandler(kind -> ExitCode.of(kind).number());
+        FaultHandler faults = new HaltingFaultHandler();
         FatalExceptionHandler uncaught = new FatalExceptionHandler(faults);
         Thread.setDefaultUncaughtExceptionHandler(uncaught);
         CompletableFuture<Node> started = new CompletableFuture<>();

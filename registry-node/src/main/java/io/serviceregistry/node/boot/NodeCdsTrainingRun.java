@@ -62,7 +62,7 @@ final class NodeCdsTrainingRun {
         }
         NodeConfig first = configs.get(0);
         LoggingConfigurator.apply(first.log());
-        FaultHandler faults = new HaltingFaultHandler(kind -> ExitCode.of(kind).number());
+        FaultHandler faults = new HaltingFaultHandler();
         List<Node> nodes = runAll(configs, faults);
         nodes.get(0).stop();
         runAll(List.of(first), faults);

@@ -25,11 +25,7 @@ public final class AddressBookFile implements AddressBookStore {
     private final List<AddressBookEntry> loaded;
     private final Executor writer;
 
-    /**
-     * Reads the stored addresses.
-     *
-     * @param writer a serial executor that may block on disk I/O
-     */
+    /** Reads the stored addresses. {@code writer} is a serial executor that may block on disk I/O. */
     AddressBookFile(Path directory, Executor writer, StorageRepairRecorder repairs) throws IOException {
         this.file = new RedundantFile(directory.resolve(NAME), "Where the nodes said that they are. Do not edit.");
         this.writer = writer;

@@ -256,11 +256,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * Opens the file that stores this node's membership state.
-     *
-     * @throws StartException if the file cannot be read or written
-     */
+    /** Opens the file that stores this node's membership state. Throws if it cannot be read or written. */
     public MembershipFile membership() throws StartException {
         try {
             return MembershipFile.open(root, Files.exists(raft()), repairs);
@@ -296,7 +292,6 @@ public final class DataDirectory implements AutoCloseable {
         return root.resolve("raft");
     }
 
-    /** Releases the lock on the data directory. */
     @Override
     public void close() throws IOException {
         lockChannel.close();

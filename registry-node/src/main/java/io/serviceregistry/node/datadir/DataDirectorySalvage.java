@@ -62,10 +62,9 @@ public final class DataDirectorySalvage {
         List<String> peers = config.cluster().members().stream()
                 .map(member -> member.peer().toString())
                 .toList();
-        return new DataDirectorySalvage(
-                result,
-                new BackupMetadata(
-                        config.cluster().id(), config.node().id(), version, new SystemClock().wallMillis(), peers));
+        long nowMillis = new SystemClock().wallMillis();
+        var origin = new BackupMetadata(config.cluster().id(), config.node().id(), version, nowMillis, peers);
+        return new DataDirectorySalvage(result, origin);
     }
 
     /** Writes the backup to a new file. The file is either complete and durable, or absent. */

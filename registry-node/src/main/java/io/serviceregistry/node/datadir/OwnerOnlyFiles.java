@@ -30,10 +30,7 @@ final class OwnerOnlyFiles {
         }
     }
 
-    /**
-     * Restricts a directory tree to its owner, without following links. Only logs failures: a file of another user must not prevent
-     * startup.
-     */
+    /** Restricts a tree to its owner, without following links. Only logs failures: a file of another user must not prevent startup. */
     static void restrictTree(Path tree) {
         try (Stream<Path> paths = Files.walk(tree)) {
             for (Path path : paths.filter(each -> !Files.isSymbolicLink(each)).toList()) {

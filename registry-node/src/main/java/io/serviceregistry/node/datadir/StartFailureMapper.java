@@ -2,6 +2,7 @@ package io.serviceregistry.node.datadir;
 
 import io.serviceregistry.node.codec.CorruptSnapshotException;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.fault.Causes;
 import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.raft.storage.DamagedLogException;
@@ -14,7 +15,9 @@ public final class StartFailureMapper {
 
     /** Returns an exception with the exit code and the operator-facing message for a startup failure. */
     public static StartException explain(NodeConfig config, Throwable failure) {
-        if (isPortInUse(failure)) {
+        // A busy port is detected by the message text, because the native transport throws its own exception class.
+        if (Causes.of(failure)
+                .anyMatch(cause -> String.valueOf(cause.getMessage()).contains("Address already in use"))) {
             return new StartException(
                     ExitCode.PORT_BUSY,
                     "raft address of " + config.node().id() + ": "
@@ -26,7 +29,7 @@ public final class StartFailureMapper {
         if (snapshot != null) {
             return new StartException(
                     ExitCode.DATA_DIRECTORY,
-                    dataDir + " holds a damaged snapshot: " + oneLine(String.valueOf(snapshot.getMessage())),
+                    dataDir + " holds a damaged snapshot: " + oneLine(snapshot.getMessage()),
                     failure);
         }
         UnsupportedFeatureLevelException level = find(failure, UnsupportedFeatureLevelException.class);
@@ -37,13 +40,11 @@ public final class StartFailureMapper {
         if (log != null) {
             return new StartException(
                     ExitCode.DATA_DIRECTORY,
-                    dataDir + " holds a damaged log: " + oneLine(String.valueOf(log.getMessage())) + recovery(config),
+                    dataDir + " holds a damaged log: " + oneLine(log.getMessage()) + recovery(config),
                     failure);
         }
         return new StartException(
-                ExitCode.START_FAILED,
-                "the node cannot start: " + oneLine(root(failure).toString()),
-                failure);
+                ExitCode.START_FAILED, "the node cannot start: " + oneLine(Causes.root(failure)), failure);
     }
 
     private static String recovery(NodeConfig config) {
@@ -52,34 +53,15 @@ public final class StartFailureMapper {
                 + " --config FILE --salvage BACKUP";
     }
 
-    /** Detects a busy port by the message text, because the native transport throws its own exception class. */
-    private static boolean isPortInUse(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (String.valueOf(cause.getMessage()).contains("Address already in use")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private static <T extends Throwable> @Nullable T find(Throwable failure, Class<T> type) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (type.isInstance(cause)) {
-                return type.cast(cause);
-            }
-        }
-        return null;
+        return Causes.of(failure)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElse(null);
     }
 
-    private static Throwable root(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
-    }
-
-    private static String oneLine(String message) {
-        return message.replaceAll("\\s+", " ");
+    private static String oneLine(@Nullable Object message) {
+        return String.valueOf(message).replaceAll("\\s+", " ");
     }
 }

@@ -52,7 +52,6 @@ public enum ExitCode {
         };
     }
 
-    /** Returns the numeric exit code. */
     public int number() {
         return number;
     }

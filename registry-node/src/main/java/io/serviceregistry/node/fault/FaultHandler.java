@@ -19,12 +19,10 @@ public interface FaultHandler {
      * case this method only restores the interrupt status.
      */
     default void onDiskFailure(String message, Exception cause) {
-        for (Throwable each = cause; each != null; each = each.getCause()) {
-            if (each instanceof ClosedByInterruptException) {
-                Thread.currentThread().interrupt();
-                return;
-            }
+        if (Causes.of(cause).anyMatch(ClosedByInterruptException.class::isInstance)) {
+            Thread.currentThread().interrupt();
+        } else {
+            onFault(FaultKind.DISK_FAILED, message, cause);
         }
-        onFault(FaultKind.DISK_FAILED, message, cause);
     }
 }

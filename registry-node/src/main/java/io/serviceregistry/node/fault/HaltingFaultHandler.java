@@ -10,7 +10,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,21 +26,18 @@ public final class HaltingFaultHandler implements FaultHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(HaltingFaultHandler.class);
 
-    private final ToIntFunction<FaultKind> exitCode;
     private final OutputStream standardError;
     private final Duration reportTimeout;
     private final IntConsumer halt;
     private final AtomicReference<@Nullable Integer> pendingExitCode = new AtomicReference<>();
     private final CountDownLatch faulted = new CountDownLatch(1);
 
-    /** Creates a handler that halts with the code that {@code exitCode} returns for the kind of error. */
-    public HaltingFaultHandler(ToIntFunction<FaultKind> exitCode) {
-        this(exitCode, new FileOutputStream(FileDescriptor.err), REPORT_TIMEOUT, Runtime.getRuntime()::halt);
+    public HaltingFaultHandler() {
+        this(new FileOutputStream(FileDescriptor.err), REPORT_TIMEOUT, Runtime.getRuntime()::halt);
     }
 
-    HaltingFaultHandler(
-            ToIntFunction<FaultKind> exitCode, OutputStream standardError, Duration reportTimeout, IntConsumer halt) {
-        this.exitCode = exitCode;
+    HaltingFaultHandler(OutputStream standardError, Duration reportTimeout, IntConsumer halt) {
+
         this.standardError = standardError;
         this.reportTimeout = reportTimeout;
         this.halt = halt;
@@ -53,7 +49,7 @@ public final class HaltingFaultHandler implements FaultHandler {
 
     @Override
     public void onFault(FaultKind kind, String message, @Nullable Throwable cause) {
-        int code = exitCode.applyAsInt(kind);
+        int code = ExitCode.of(kind).number();
         if (!pendingExitCode.compareAndSet(null, code)) {
             return; // only the first fatal error is reported
         }

@@ -2,8 +2,6 @@ package io.serviceregistry.node.fault;
 
 /** Thrown if a node fails to start. The message is a single line for the operator. */
 public final class StartException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     private final ExitCode exitCode;
 
     public StartException(ExitCode exitCode, String message) {
@@ -16,7 +14,6 @@ public final class StartException extends Exception {
         this.exitCode = exitCode;
     }
 
-    /** Returns the code with which the process should exit. */
     public ExitCode exitCode() {
         return exitCode;
     }

@@ -15,16 +15,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/**
- * Writes the results of this node's health checks to the Raft log, and has other nodes confirm failures. Confined to the health check
- * thread.
- */
+/** Writes this node's health check results to the Raft log, and has other nodes confirm failures. Confined to the health check thread. */
 final class CheckResultReporter implements CheckStatusReconciler.ClusterAccess {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(5);
-    /**
-     * Registry time after which a report is discarded, so that one delayed in a paused node cannot overwrite the result of the check's next
-     * owner.
-     */
+    /** Registry time after which a report is discarded, so that a paused node cannot overwrite the result of the check's next owner. */
     private static final Duration STALE_AFTER = WRITE_TIMEOUT.multipliedBy(2);
 
     private final ViewPublisher views;

@@ -90,12 +90,8 @@ public final class HealthCheckCoordinator implements ChangeSubscriber {
 
     @Override
     public void onChanges(List<ChangeSet> changes, CatalogView view) {
-        refresh(
-                changes.stream()
-                        .flatMap(set -> set.changes().stream())
-                        .filter(HealthCheckIndex::isAffectedBy)
-                        .map(InstanceChange::key),
-                view);
+        Stream<InstanceChange> all = changes.stream().flatMap(set -> set.changes().stream());
+        refresh(all.filter(HealthCheckIndex::isAffectedBy).map(InstanceChange::key), view);
     }
 
     @Override

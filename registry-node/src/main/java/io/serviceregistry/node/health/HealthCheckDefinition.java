@@ -53,11 +53,9 @@ record HealthCheckDefinition(InstanceKey key, long leaseId, String name, ProbeSp
     }
 
     ProbeSchedule schedule() {
+        Duration interval = Duration.ofMillis(probe.intervalMillis());
         return new ProbeSchedule(
-                Duration.ofMillis(probe.intervalMillis()),
-                Duration.ofMillis(probe.timeoutMillis()),
-                probe.successes(),
-                probe.failures());
+                interval, Duration.ofMillis(probe.timeoutMillis()), probe.successes(), probe.failures());
     }
 
     HealthProber prober(HealthCheckEngine engine) {

@@ -2,11 +2,7 @@ package io.serviceregistry.node.health;
 
 import java.util.Set;
 
-/**
- * A node's report of whether it can run health checks, and of its location.
- *
- * @param addresses the IP addresses of the node's host
- */
+/** A node's report of whether it can run health checks, and of its location: its zone and the IP addresses of its host. */
 public record HealthCheckerNodeStatus(boolean serving, String zone, Set<String> addresses) {
     public HealthCheckerNodeStatus {
         addresses = Set.copyOf(addresses);

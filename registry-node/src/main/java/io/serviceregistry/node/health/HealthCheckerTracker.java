@@ -5,6 +5,7 @@ import io.serviceregistry.checks.ProbeResult;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
+import io.serviceregistry.node.health.HealthCheckCounters.ConfirmationResult;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -103,10 +104,10 @@ final class HealthCheckerTracker {
         if (cluster.members().stream().allMatch(member -> member.id().equals(self))) {
             return CompletableFuture.completedFuture(own);
         }
+        int maxOpen = urgent ? MAX_REQUESTS_PER_NODE : MAX_REQUESTS_PER_NODE / 2;
         return assignment
                 .findConfirmingNode(self, check)
-                .flatMap(confirmer ->
-                        requestProbe(confirmer, check, urgent ? MAX_REQUESTS_PER_NODE : MAX_REQUESTS_PER_NODE / 2))
+                .flatMap(confirmer -> requestProbe(confirmer, check, maxOpen))
                 .orElseGet(() -> CompletableFuture.failedFuture(
                         new RejectedExecutionException("no node is available to confirm the result")))
                 .whenComplete((second, failure) ->
@@ -119,21 +120,16 @@ final class HealthCheckerTracker {
         if (open.size() >= maxOpen) {
             return Optional.empty();
         }
-        CompletableFuture<ProbeResult> request = peers.confirm(
-                confirmer,
-                check.key(),
-                check.fingerprint(),
-                check.schedule().timeout().plus(QUEUE_ALLOWANCE));
+        Duration timeout = check.schedule().timeout().plus(QUEUE_ALLOWANCE);
+        CompletableFuture<ProbeResult> request = peers.confirm(confirmer, check.key(), check.fingerprint(), timeout);
         open.add(request);
         return Optional.of(request.whenCompleteAsync((second, failure) -> open.remove(request), thread));
     }
 
-    private static HealthCheckCounters.ConfirmationResult classify(@Nullable ProbeResult second) {
+    private static ConfirmationResult classify(@Nullable ProbeResult second) {
         if (second == null) {
-            return HealthCheckCounters.ConfirmationResult.UNANSWERED;
+            return ConfirmationResult.UNANSWERED;
         }
-        return second.health() == ProbeStatus.CRITICAL
-                ? HealthCheckCounters.ConfirmationResult.CONFIRMED
-                : HealthCheckCounters.ConfirmationResult.OVERRULED;
+        return second.health() == ProbeStatus.CRITICAL ? ConfirmationResult.CONFIRMED : ConfirmationResult.OVERRULED;
     }
 }

@@ -89,13 +89,9 @@ public final class MetricHistory {
     }
 
     private Sample sample(long now) {
-        return new Sample(
-                now,
-                instances.getAsLong(),
-                changes("registered") + changes("replaced"),
-                changes("lapsed"),
-                changes("expired"),
-                metrics.latencies(MetricDefinition.REQUEST_TIME));
+        long registrations = changes("registered") + changes("replaced");
+        var latencies = metrics.latencies(MetricDefinition.REQUEST_TIME);
+        return new Sample(now, instances.getAsLong(), registrations, changes("lapsed"), changes("expired"), latencies);
     }
 
     private long changes(String reason) {

@@ -3,6 +3,13 @@ package io.serviceregistry.node.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.serviceregistry.node.metrics.MetricDefinition.Kind;
@@ -12,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -29,13 +37,28 @@ public final class NodeMetrics implements AutoCloseable {
             .mapToObj(Duration::ofMillis)
             .toList();
 
+    /** Meters whose names violate the Prometheus naming rules. {@code process.cpu.usage} covers their purpose. */
+    private static final Set<String> EXCLUDED = Set.of("process.cpu.time", "system.cpu.count");
+
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    private final ProcessMetrics process = new ProcessMetrics(registry);
+
+    /** Listens to the JVM's garbage collectors until closed. */
+    private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 
     /** Strong references to the counters' suppliers, which Micrometer references only weakly. */
     private final List<LongSupplier> counterSources = new CopyOnWriteArrayList<>();
 
     private final List<Runnable> beforeScrapes = new CopyOnWriteArrayList<>();
+
+    public NodeMetrics() {
+        registry.config().meterFilter(MeterFilter.deny(meter -> EXCLUDED.contains(meter.getName())));
+        new JvmMemoryMetrics().bindTo(registry);
+        gcMetrics.bindTo(registry);
+        new JvmThreadMetrics().bindTo(registry);
+        new ProcessorMetrics().bindTo(registry);
+        new UptimeMetrics().bindTo(registry);
+        new FileDescriptorMetrics().bindTo(registry);
+    }
 
     /** Registers a gauge. {@code value} returns NaN if there is no value. {@code tags} are alternating names and values. */
     public void gauge(MetricDefinition metric, DoubleSupplier value, String... tags) {
@@ -48,7 +71,6 @@ public final class NodeMetrics implements AutoCloseable {
                 .register(registry);
     }
 
-    /** Registers a counter whose value {@code count} supplies. */
     public void counter(MetricDefinition metric, LongSupplier count, String... tags) {
         require(metric, metric.kind() == Kind.COUNTER);
         counterSources.add(count);
@@ -97,10 +119,9 @@ public final class NodeMetrics implements AutoCloseable {
         return new ScrapeResponse(format, body.toByteArray());
     }
 
-    /** Removes the JVM listeners and closes the registry. */
     @Override
     public void close() {
-        process.close();
+        gcMetrics.close();
         registry.close();
     }
 

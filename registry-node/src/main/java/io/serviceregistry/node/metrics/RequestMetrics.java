@@ -52,15 +52,8 @@ public final class RequestMetrics implements CallMetricsRecorder {
 
         private LongAdder newCounter(String outcome) {
             LongAdder count = new LongAdder();
-            metrics.counter(
-                    MetricDefinition.REQUESTS,
-                    count::sum,
-                    "door",
-                    name.protocol(),
-                    "operation",
-                    name.operation(),
-                    "outcome",
-                    outcome);
+            String[] tags = {"door", name.protocol(), "operation", name.operation(), "outcome", outcome};
+            metrics.counter(MetricDefinition.REQUESTS, count::sum, tags);
             return count;
         }
 

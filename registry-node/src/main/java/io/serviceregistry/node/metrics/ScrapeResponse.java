@@ -1,10 +1,7 @@
 package io.serviceregistry.node.metrics;
 
-import java.nio.charset.StandardCharsets;
-
 /** The current values of all metrics, encoded for a scraper. */
 public record ScrapeResponse(Format format, byte[] body) {
-    /** A Prometheus exposition format. */
     public enum Format {
         /** The Prometheus text format, which every scraper supports. */
         TEXT("text/plain; version=0.0.4; charset=utf-8"),
@@ -19,7 +16,6 @@ public record ScrapeResponse(Format format, byte[] body) {
             this.contentType = contentType;
         }
 
-        /** Returns the Content-Type header of the response. */
         public String contentType() {
             return contentType;
         }
@@ -52,10 +48,5 @@ public record ScrapeResponse(Format format, byte[] body) {
             }
             return 1;
         }
-    }
-
-    /** Returns the body as a string. */
-    public String text() {
-        return new String(body, StandardCharsets.UTF_8);
     }
 }

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,12 +75,8 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
      * of those events would take megabytes per slow watcher, whereas the change set is shared.
      */
     private Batch lazyBatch(ChangeSet set) {
-        return new Batch(
-                set.revision(),
-                false,
-                set.changes().stream()
-                        .flatMap(change -> findEvent(set, change).stream())
-                        .iterator());
+        Stream<WatchEvent> events = set.changes().stream().flatMap(change -> findEvent(set, change).stream());
+        return new Batch(set.revision(), false, events.iterator());
     }
 
     private Optional<WatchEvent> findEvent(ChangeSet set, InstanceChange change) {

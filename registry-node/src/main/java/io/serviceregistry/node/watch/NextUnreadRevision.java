@@ -11,12 +11,10 @@ final class NextUnreadRevision {
         first = Math.min(first, revision);
     }
 
-    /** Returns true if a revision is pending. */
     synchronized boolean isMarked() {
         return first != NONE;
     }
 
-    /** Returns true if a revision earlier than {@code revision} is pending. */
     synchronized boolean isBefore(long revision) {
         return first < revision;
     }

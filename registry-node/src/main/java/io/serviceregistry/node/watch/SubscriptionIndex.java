@@ -13,10 +13,7 @@ import java.util.Set;
  * Not thread-safe.
  */
 final class SubscriptionIndex {
-    /**
-     * Number of groups of subscriptions. One group gets a bookmark each second, so this is the bookmark interval of an idle watch in
-     * seconds.
-     */
+    /** Number of subscription groups. One gets a bookmark each second, so this is an idle watch's bookmark interval in seconds. */
     static final int BOOKMARK_GROUPS = 5;
 
     private final List<Set<WatchSubscription>> groups = new ArrayList<>();

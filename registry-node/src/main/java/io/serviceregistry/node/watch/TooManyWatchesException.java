@@ -2,8 +2,6 @@ package io.serviceregistry.node.watch;
 
 /** Thrown if this node has reached its limit of open watches. Another node may accept the watch. */
 public final class TooManyWatchesException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final int limit;
 
     public TooManyWatchesException(int limit) {
@@ -11,7 +9,6 @@ public final class TooManyWatchesException extends RuntimeException {
         this.limit = limit;
     }
 
-    /** Returns the maximum number of open watches on this node. */
     public int limit() {
         return limit;
     }

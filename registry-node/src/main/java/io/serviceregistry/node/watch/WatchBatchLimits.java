@@ -14,10 +14,7 @@ public record WatchBatchLimits(int coalesceLag, int maxEvents, long maxBytes) {
      */
     static final WatchBatchLimits DEFAULT = new WatchBatchLimits(1_000, 500, 256 << 10);
 
-    /**
-     * Maximum size of a watch message. A slow watcher pins its last message in the response memory pool, and small messages let thousands
-     * fit.
-     */
+    /** Maximum size of a watch message. A slow watcher pins its last message in response memory, and thousands of them must fit. */
     private static final int MAX_MESSAGE_BYTES = 8 << 10;
 
     /**

@@ -1,22 +1,14 @@
 package io.serviceregistry.node.watch;
 
 import io.serviceregistry.node.watch.WatchMessage.Resync;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counters of watch activity since this node started. Thread-safe. */
 public final class WatchCounters {
     private final LongAdder sent = new LongAdder();
     private final LongAdder dropped = new LongAdder();
-    private final Map<Resync.Reason, LongAdder> resyncs = new EnumMap<>(Resync.Reason.class);
-
-    WatchCounters() {
-        for (Resync.Reason reason : Resync.Reason.values()) {
-            resyncs.put(reason, new LongAdder());
-        }
-    }
+    private final AtomicLongArray resyncs = new AtomicLongArray(Resync.Reason.values().length);
 
     void countSent() {
         sent.increment();
@@ -27,10 +19,9 @@ public final class WatchCounters {
     }
 
     void countResync(Resync.Reason reason) {
-        counted(reason).increment();
+        resyncs.incrementAndGet(reason.ordinal());
     }
 
-    /** Returns the number of watch messages sent, of any type. */
     public long sent() {
         return sent.sum();
     }
@@ -40,12 +31,7 @@ public final class WatchCounters {
         return dropped.sum();
     }
 
-    /** Returns the number of times that a watcher was resynced with a snapshot for the given reason. */
     public long resyncs(Resync.Reason reason) {
-        return counted(reason).sum();
-    }
-
-    private LongAdder counted(Resync.Reason reason) {
-        return Objects.requireNonNull(resyncs.get(reason));
+        return resyncs.get(reason.ordinal());
     }
 }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param predicate selects among their instances; evaluated before and after each change, so it must depend only on the instance
  */
 public record WatchFilter(String namespace, SortedSet<String> services, Predicate<InstanceView> predicate) {
-    /** Returns true if the watch includes the given service. */
     boolean covers(ServiceKey service) {
         return service.namespace().equals(namespace) && (services.isEmpty() || services.contains(service.service()));
     }

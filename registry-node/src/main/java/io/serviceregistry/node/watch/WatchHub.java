@@ -51,8 +51,6 @@ public final class WatchHub implements ChangeSubscriber {
     private @Nullable RuntimeException closeCause;
 
     /**
-     * Creates a hub with no watches.
-     *
      * @param current supplies the latest view, at least as new as the changes passed to {@link #onChanges}
      * @param thread runs one task at a time, in order
      * @param pool runs the subscriptions
@@ -171,11 +169,7 @@ public final class WatchHub implements ChangeSubscriber {
         });
     }
 
-    /**
-     * Starts a watch.
-     *
-     * @throws TooManyWatchesException if the limit is reached and the caller has its fair share
-     */
+    /** Starts a watch, or throws {@link TooManyWatchesException} if the limit is reached and the caller has its fair share. */
     public WatchSubscription watch(WatchStartPoint start, WatchFilter filter, WatchSink sink) {
         String caller = start.authorizer().caller();
         long position =
@@ -257,7 +251,6 @@ public final class WatchHub implements ChangeSubscriber {
         return new ChangeLogView(log);
     }
 
-    /** Returns the number of open watches. */
     public int open() {
         return open.size();
     }
@@ -267,7 +260,6 @@ public final class WatchHub implements ChangeSubscriber {
         return maxLag;
     }
 
-    /** Returns the counters of watch activity. */
     public WatchCounters counts() {
         return counts;
     }

@@ -9,7 +9,6 @@ package io.serviceregistry.node.watch;
  * @param batch size limits for the batches and messages of each watch
  */
 public record WatchLimits(int maxChanges, long maxBytes, int maxWatches, WatchBatchLimits batch) {
-    /** Creates watch limits with the default batch and message sizes. */
     public WatchLimits(int maxChanges, long maxBytes, int maxWatches) {
         this(maxChanges, maxBytes, maxWatches, WatchBatchLimits.DEFAULT);
     }

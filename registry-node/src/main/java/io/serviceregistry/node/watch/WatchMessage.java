@@ -28,7 +28,6 @@ public sealed interface WatchMessage {
 
     /** Announces a snapshot that replaces the watcher's state, because that state cannot be updated incrementally. */
     record Resync(Reason reason) implements WatchMessage {
-        /** The reason why a watcher must be resynced. */
         public enum Reason {
             /** The changes after the watcher's revision are no longer retained. */
             HISTORY_GONE,

@@ -20,7 +20,6 @@ public interface WatchSink {
         return true;
     }
 
-    /** Sends one message to the watcher. */
     void send(WatchMessage message);
 
     /** Closes the stream with the given cause. May be called while the watcher is not ready. */

@@ -72,7 +72,6 @@ public final class WatchSubscription {
     /** A message that is waiting for response memory. It is sent before any other message. */
     private @Nullable WatchMessage unsent;
 
-    /** A snapshot that is to replace the watcher's state, and the reason for the resync. */
     private record PendingResync(CatalogView view, Resync.Reason reason) {}
 
     /**
@@ -118,10 +117,7 @@ public final class WatchSubscription {
         wake();
     }
 
-    /**
-     * Requests a bookmark at the latest revision of the change log. All relevant revisions up to it must have been passed to
-     * {@link #changed}.
-     */
+    /** Requests a bookmark at the change log's latest revision. {@link #changed} must have received all relevant ones up to it. */
     void bookmark(long revision) {
         bookmark = revision;
         wake();

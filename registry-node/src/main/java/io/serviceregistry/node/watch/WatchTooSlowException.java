@@ -2,8 +2,6 @@ package io.serviceregistry.node.watch;
 
 /** Closes a watch whose watcher is too slow: its unread changes are no longer retained, or it has read nothing for a minute. */
 public final class WatchTooSlowException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final long resumeRevision;
 
     public WatchTooSlowException(long resumeRevision) {

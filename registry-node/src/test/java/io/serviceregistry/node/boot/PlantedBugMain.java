@@ -3,7 +3,6 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.boot.logging.LoggingConfigurator;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
-import io.serviceregistry.node.fault.ExitCode;
 import io.serviceregistry.node.fault.HaltingFaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.raft.FaultyRaftMembers;
@@ -85,10 +84,7 @@ public final class PlantedBugMain {
         NodeConfig config = NodeConfigLoader.load(Path.of(args[1]), System.getenv());
         LoggingConfigurator.apply(config.log());
         try {
-            Node.start(
-                    config,
-                    new HaltingFaultHandler(kind -> ExitCode.of(kind).number()),
-                    Bug.valueOf(System.getProperty("planted")));
+            Node.start(config, new HaltingFaultHandler(), Bug.valueOf(System.getProperty("planted")));
         } catch (StartException e) {
             System.err.println(e.getMessage());
             Runtime.getRuntime().halt(e.exitCode().number());

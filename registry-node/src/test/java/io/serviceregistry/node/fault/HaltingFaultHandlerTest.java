@@ -89,7 +89,6 @@ class HaltingFaultHandlerTest {
     }
 
     private HaltingFaultHandler handler(Duration reportTimeout, OutputStream standardError) {
-        return new HaltingFaultHandler(
-                kind -> kind == FaultKind.DISK_FAILED ? 72 : 70, standardError, reportTimeout, halts::add);
+        return new HaltingFaultHandler(standardError, reportTimeout, halts::add);
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.metrics;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -158,7 +159,8 @@ class MonitoringFilesTest {
             }
         }
         try (NodeMetrics metrics = new NodeMetrics()) {
-            names.addAll(MetricSamples.parse(metrics.scrape("").text()).names());
+            names.addAll(MetricSamples.parse(new String(metrics.scrape("").body(), UTF_8))
+                    .names());
         }
         return new TreeSet<>(names);
     }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.metrics;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -86,6 +87,6 @@ class NodeMetricsTest {
     }
 
     private MetricSamples scrape() {
-        return MetricSamples.parse(metrics.scrape("").text());
+        return MetricSamples.parse(new String(metrics.scrape("").body(), UTF_8));
     }
 }

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.metrics;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
@@ -63,6 +64,6 @@ class RequestMetricsTest {
     }
 
     private MetricSamples scrape() {
-        return MetricSamples.parse(metrics.scrape("").text());
+        return MetricSamples.parse(new String(metrics.scrape("").body(), UTF_8));
     }
 }

@@ -5,7 +5,6 @@ import java.util.Optional;
 
 /** The id and the current members of a cluster. Thread-safe and non-blocking. */
 public interface ClusterTopology {
-    /** Returns the cluster id. */
     String id();
 
     /**
@@ -19,7 +18,6 @@ public interface ClusterTopology {
     /** Returns the voting members, ordered by id. During a membership change, the previous voters are included. */
     List<ClusterMember> members();
 
-    /** Returns the member with the given id, or empty if there is none. */
     default Optional<ClusterMember> find(String memberId) {
         for (ClusterMember member : members()) {
             if (member.id().equals(memberId)) {

@@ -39,7 +39,6 @@ public record NodeAddresses(SortedMap<PortType, HostPort> byPort) implements Com
         return new NodeAddresses(found);
     }
 
-    /** Returns the address of the given port, or empty if the node has none. */
     public Optional<HostPort> find(PortType port) {
         return Optional.ofNullable(byPort.get(port));
     }

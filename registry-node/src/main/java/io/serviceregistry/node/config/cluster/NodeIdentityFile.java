@@ -12,7 +12,6 @@ public final class NodeIdentityFile {
 
     private NodeIdentityFile() {}
 
-    /** Returns the identity file of the given data directory. */
     public static RedundantFile in(Path directory) {
         return new RedundantFile(directory.resolve(FILE), "The owner of this directory. Written once; do not edit.");
     }

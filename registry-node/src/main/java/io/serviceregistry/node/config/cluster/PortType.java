@@ -21,7 +21,6 @@ public enum PortType {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns true if every node must have this port. */
     public boolean isRequired() {
         return this == GRPC || this == PEER || this == RAFT;
     }

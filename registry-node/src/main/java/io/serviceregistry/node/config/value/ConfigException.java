@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * the credentials or the query of a URL, nor the content of a misplaced list or section.
  */
 public final class ConfigException extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
-
     private final @Nullable String key;
 
     public ConfigException(String key, Object value, String rule) {

@@ -24,12 +24,7 @@ public record HostPort(String host, int port) {
     private static final Pattern PATTERN =
             Pattern.compile("(?:\\[([0-9A-Fa-f:.]+(?:%[A-Za-z0-9._-]+)?)]|([A-Za-z0-9._-]+)):([0-9]{1,5})");
 
-    /**
-     * Parses a {@code host:port} address.
-     *
-     * @param key the configuration key to name in the error message
-     * @throws ConfigException if the text is not a valid address
-     */
+    /** Parses an address, or throws a {@link ConfigException} that names the configuration {@code key}. */
     public static HostPort parse(String key, String text) {
         Matcher form = PATTERN.matcher(text);
         if (!form.matches()) {
@@ -42,7 +37,6 @@ public record HostPort(String host, int port) {
         return new HostPort(form.group(1) == null ? form.group(2) : form.group(1), port);
     }
 
-    /** Returns an address with the same port on another host. */
     public HostPort withHost(String otherHost) {
         return new HostPort(otherHost, port);
     }

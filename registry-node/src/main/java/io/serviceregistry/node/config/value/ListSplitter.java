@@ -4,10 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Splits a string into a list of values. Accepts {@code a,b}, {@code a b}, and {@code ["a", "b"]} as often written in environment
- * variables.
- */
+/** Splits a string into values. Accepts {@code a,b}, {@code a b}, and {@code ["a", "b"]} as often written in environment variables. */
 public final class ListSplitter {
     private static final Pattern SEPARATOR = Pattern.compile("[,\\s]+|;(?=\\w+://)");
     private static final Pattern BEFORE_URL = Pattern.compile("[,;\\s](?=\\w+://)");

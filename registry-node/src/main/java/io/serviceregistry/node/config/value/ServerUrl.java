@@ -20,11 +20,7 @@ public record ServerUrl(boolean https, HostPort address, String path, String use
     private static final Pattern PATTERN =
             Pattern.compile("(?i)http(s?)://(?:(.*)@)?(\\[[^]@]++]|[\\w.-]+)(:[0-9]+)?(/[\\w.~/-]*)?");
 
-    /**
-     * Parses a server URL.
-     *
-     * @throws ConfigException if the URL is invalid. The message omits the text, since any part of it may belong to a password
-     */
+    /** Parses a server URL, or throws a {@link ConfigException} that omits the text, since any part of it may be a password. */
     public static ServerUrl parse(String key, String text) {
         Matcher form = PATTERN.matcher(text);
         if (!form.matches()) {

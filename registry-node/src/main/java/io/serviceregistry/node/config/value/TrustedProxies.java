@@ -15,11 +15,7 @@ public record TrustedProxies(List<CidrBlock> networks) {
     /** Some proxies, such as Azure's, append the port of the client. */
     private static final Pattern WITH_PORT = Pattern.compile("(?:\\[(.*)]|([0-9.]+))(?::[0-9]+)?");
 
-    /**
-     * Parses IP addresses and CIDR blocks.
-     *
-     * @throws ConfigException if an entry is neither
-     */
+    /** Parses IP addresses and CIDR blocks, and throws {@link ConfigException} if an entry is neither. */
     public static TrustedProxies parse(List<String> entries) {
         return new TrustedProxies(
                 entries.stream().map(entry -> CidrBlock.parse(KEY, entry)).toList());

@@ -77,19 +77,14 @@ public final class Http1RequestLimiter extends ChannelInboundHandlerAdapter {
             awaitsHeaders = !inBody;
             ctx.fireChannelRead(bytes);
             if (awaitsHeaders && headerTimeout == null) {
-                headerTimeout = ctx.executor()
-                        .schedule(
-                                () -> onHeaderTimeout(ctx),
-                                slot.limits().requestTime().toNanos(),
-                                TimeUnit.NANOSECONDS);
+                long nanos = slot.limits().requestTime().toNanos();
+                headerTimeout = ctx.executor().schedule(() -> onHeaderTimeout(ctx), nanos, TimeUnit.NANOSECONDS);
             }
         }
 
         private void onHeaderTimeout(ChannelHandlerContext ctx) {
-            slot.recordRejection(
-                    PortLimitKind.REQUEST_TIME,
-                    "request headers not received within "
-                            + slot.limits().requestTime().toSeconds() + " s");
+            long seconds = slot.limits().requestTime().toSeconds();
+            slot.recordRejection(PortLimitKind.REQUEST_TIME, "request headers not received within " + seconds + " s");
             var unused = ctx.close();
         }
     }

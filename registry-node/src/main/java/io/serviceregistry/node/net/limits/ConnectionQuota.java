@@ -67,10 +67,8 @@ public final class ConnectionQuota {
             return Optional.empty();
         }
         if (waiting.size >= limits.handshakes()) {
-            evict(
-                    waiting.oldestOfBusiestAddress(),
-                    PortLimitKind.HANDSHAKES,
-                    "more than " + limits.handshakes() + " concurrent handshakes");
+            String reason = "more than " + limits.handshakes() + " concurrent handshakes";
+            evict(waiting.oldestOfBusiestAddress(), PortLimitKind.HANDSHAKES, reason);
         }
         ConnectionSlot slot = new ConnectionSlot(this, from);
         waiting.add(slot);
@@ -83,11 +81,8 @@ public final class ConnectionQuota {
         if (!member && served.size >= limits.connections()) {
             reject(slot, PortLimitKind.CONNECTIONS, limits.connections() + " connections", "limits.max-connections");
         } else if (!member && served.from(slot.address()) >= limits.perAddress()) {
-            reject(
-                    slot,
-                    PortLimitKind.CONNECTIONS_PER_ADDRESS,
-                    limits.perAddress() + " connections per address",
-                    "limits.max-connections-per-address");
+            String maximum = limits.perAddress() + " connections per address";
+            reject(slot, PortLimitKind.CONNECTIONS_PER_ADDRESS, maximum, "limits.max-connections-per-address");
         } else if (waiting.remove(slot)) {
             served.add(slot);
         }

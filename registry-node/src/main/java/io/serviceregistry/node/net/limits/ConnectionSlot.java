@@ -36,20 +36,13 @@ public final class ConnectionSlot {
         return quota.limits();
     }
 
-    /**
-     * Starts the handshake timeout once the connection has an event loop. {@code close} runs on that event loop if the connection is
-     * evicted.
-     */
+    /** Starts the handshake timeout on the connection's event loop, where {@code close} also runs if the connection is evicted. */
     public void attach(ScheduledExecutorService eventLoop, Runnable close) {
         var unused = evicted.thenRunAsync(close, eventLoop);
         Duration time = limits().handshakeTime();
-        handshakeTimer = eventLoop.schedule(
-                () -> quota.evict(
-                        this,
-                        PortLimitKind.HANDSHAKE_TIME,
-                        "handshake not completed within " + time.toSeconds() + " s"),
-                time.toNanos(),
-                TimeUnit.NANOSECONDS);
+        Runnable evict = () -> quota.evict(
+                this, PortLimitKind.HANDSHAKE_TIME, "handshake not completed within " + time.toSeconds() + " s");
+        handshakeTimer = eventLoop.schedule(evict, time.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Records that the client has completed the protocol handshake. Only the first call has an effect. */
@@ -60,10 +53,7 @@ public final class ConnectionSlot {
         }
     }
 
-    /**
-     * Returns the reason why calls on this connection are rejected, or empty if they are served. First admits a rejected connection if a
-     * slot has become free.
-     */
+    /** Admits a rejected connection if a slot has become free. Returns the reason why its calls are still rejected, if they are. */
     public Optional<String> findRejection() {
         if (rejection != null) {
             quota.admitIfPossible(this);

@@ -64,10 +64,7 @@ public final class MemoryReservation implements AutoCloseable {
         return pool.open(caller, () -> {});
     }
 
-    /**
-     * Builds a response on this thread if its memory is available, and otherwise once it is. The future never completes if the call
-     * finishes first.
-     */
+    /** Builds a response once its memory is available, on this thread if it already is. Never completes if the call finishes first. */
     public <T> CompletableFuture<T> build(long estimatedBytes, Supplier<T> response) {
         return build(queueFor(estimatedBytes), estimatedBytes, response, new CompletableFuture<>());
     }

@@ -13,7 +13,6 @@ public enum PortLimitKind {
     /** Too many stream resets, pings or pipelined requests. */
     FLOOD;
 
-    /** Returns the name of the limit as a metric label value. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

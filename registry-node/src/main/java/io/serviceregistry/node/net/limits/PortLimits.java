@@ -61,10 +61,7 @@ public record PortLimits(
     /** Extra file descriptors for connections that are being closed, and for cluster members if plaintext connections occupy all slots. */
     private static final int SPARE_FILES = 64;
 
-    /**
-     * File descriptors that clients cannot use: at most 896 for the peer and Raft ports, and the rest for JARs, selectors, the log and
-     * snapshots.
-     */
+    /** File descriptors that clients cannot use: up to 896 for the peer and Raft ports, the rest for JARs, selectors and Raft files. */
     private static final int RESERVED_FILES = 2_048;
 
     /** Heap bytes counted per connection, doubled with TLS. An idle gRPC connection was measured at 8 KiB, and at 24 KiB with TLS. */
@@ -85,11 +82,8 @@ public record PortLimits(
      * is capped by the file descriptor limit of the process.
      */
     public static PortLimits forClients(NodeConfig config) {
-        return forClients(
-                config.limits(),
-                config.tls().mode(),
-                maxFiles(),
-                Runtime.getRuntime().maxMemory());
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        return forClients(config.limits(), config.tls().mode(), maxFiles(), heapBytes);
     }
 
     static PortLimits forClients(LimitsConfig config, NodeTlsMode mode, long files, long heapBytes) {

@@ -2,8 +2,6 @@ package io.serviceregistry.node.net.limits;
 
 /** Thrown if the {@link ResponseMemoryPool} has no memory for a call or its response. The client may retry later, or on another node. */
 public final class ResponseMemoryException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final long limit;
 
     ResponseMemoryException(String message, long limit) {

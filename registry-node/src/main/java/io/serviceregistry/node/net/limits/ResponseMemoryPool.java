@@ -48,10 +48,7 @@ public final class ResponseMemoryPool {
      */
     public static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-    /**
-     * Maximum size of a response in the queue for small responses. Enough for a renewal response that lists all 10,000 leases of its
-     * request.
-     */
+    /** Maximum size of a response in the small queue. Fits a renewal response that lists all 10,000 leases of its request. */
     static final int SMALL_BYTES = 128 << 10;
 
     /** A response whose memory is counted once, however many calls send it. It stays cached until another call needs the memory. */
@@ -215,10 +212,7 @@ public final class ResponseMemoryPool {
         }
     }
 
-    /**
-     * Returns whether the bytes fit into the limit of the queue plus the overdraft. An oversized response fits if nothing else of its kind
-     * uses memory.
-     */
+    /** Returns whether the bytes fit into the queue's limit plus the overdraft. Any size fits if the queue uses no memory yet. */
     boolean fits(ResponseMemoryQueue queue, long bytes, long overdraft) {
         return queue.usedBytes == 0 || queue.usedBytes + bytes <= limit(queue) + overdraft;
     }

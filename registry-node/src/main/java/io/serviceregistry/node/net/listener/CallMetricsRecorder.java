@@ -1,17 +1,12 @@
 package io.serviceregistry.node.net.listener;
 
-/**
- * Receives the outcome of each finished call of any protocol, for metrics. Implementations must be thread-safe, and must neither block nor
- * throw.
- */
+/** Records the outcome of each finished call of any protocol. Implementations must be thread-safe, and must neither block nor throw. */
 public interface CallMetricsRecorder {
-    /** The outcome of a successful call. */
     String OK = "OK";
 
     /** The outcome of a call that the client cancelled before the response. */
     String CANCELLED = "CANCELLED";
 
-    /** An observer that ignores all calls. */
     CallMetricsRecorder NONE = (protocol, operation) -> new OperationRecorder() {
         @Override
         public void onResponse(String outcome, long nanos) {}

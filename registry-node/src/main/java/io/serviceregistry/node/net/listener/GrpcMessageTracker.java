@@ -9,10 +9,7 @@ final class GrpcMessageTracker {
     private long receivedBytes;
     private long length;
 
-    /**
-     * Scans the data without consuming it, and returns the number of bytes received of the last message if that message is incomplete, or
-     * 0.
-     */
+    /** Scans the data without consuming it. Returns the bytes received of the last message, or 0 if that message is complete. */
     long partialBytesAfter(ByteBuf data) {
         int at = data.readerIndex();
         while (at < data.writerIndex()) {

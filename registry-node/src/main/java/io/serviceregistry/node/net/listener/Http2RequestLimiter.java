@@ -36,10 +36,7 @@ public final class Http2RequestLimiter extends Http2FrameListenerDecorator {
     /** Bytes counted for each stream in addition to its headers, so that the number of empty streams is bounded too. */
     private static final int STREAM_BYTES = 2 << 10;
 
-    /**
-     * Bytes counted for each client-streaming call. Lower than for other streams, because a proxy may carry one such call for each client
-     * of a whole fleet.
-     */
+    /** Bytes counted for each client-streaming call. Lower than for other streams: a proxy may carry one for each client of a fleet. */
     private static final int STREAMING_CALL_BYTES = 512;
 
     private final Http2ConnectionHandler http2;
@@ -195,10 +192,7 @@ public final class Http2RequestLimiter extends Http2FrameListenerDecorator {
         }
     }
 
-    /**
-     * Returns the bytes of a stream that were received but not consumed, whether or not a window update has been sent for the consumed
-     * ones.
-     */
+    /** Returns the bytes of a stream that were received but not consumed, regardless of which window updates have been sent. */
     private long unconsumed(Http2Stream stream) {
         return http2.decoder().flowController().unconsumedBytes(stream);
     }

@@ -5,6 +5,7 @@ import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.CompatApiConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.TrustedProxies;
+import io.serviceregistry.node.fault.Causes;
 import io.serviceregistry.node.net.limits.ConnectionQuota;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.tls.NodeTls;
@@ -34,7 +35,6 @@ public record ListenerSettings(
         this(key, address, tls, quota, TrustedProxies.NONE);
     }
 
-    /** Returns the listener of the gRPC port for clients. */
     public static ListenerSettings forClients(NodeConfig config, NodeTls tls, PortQuotas quotas) {
         return of(config, tls, quotas.clients(), "grpc", config.self().grpc());
     }
@@ -48,15 +48,10 @@ public record ListenerSettings(
     public static ListenerSettings forProtocol(
             NodeConfig config, CompatApiConfig protocol, NodeTls tls, PortQuotas quotas) {
         HostPort bound = config.bind(config.self().http().orElse(config.self().grpc()));
-        return new ListenerSettings(
-                protocol.portKey(),
-                new InetSocketAddress(bound.host(), protocol.port()),
-                tls,
-                quotas.clients(),
-                config.proxies());
+        var address = new InetSocketAddress(bound.host(), protocol.port());
+        return new ListenerSettings(protocol.portKey(), address, tls, quotas.clients(), config.proxies());
     }
 
-    /** Returns the listener of the peer port, which other nodes connect to. */
     public static ListenerSettings forPeers(NodeConfig config, NodeTls tls, PortQuotas quotas) {
         return of(config, tls, quotas.peer(), "peer", config.self().peer());
     }
@@ -86,15 +81,10 @@ public record ListenerSettings(
                 .toList()
                 .indexOf(config.node().id());
         HostPort bound = config.bind(advertised);
-        return new ListenerSettings(
-                "cluster.members[" + index + "]." + name,
-                new InetSocketAddress(bound.host(), bound.port()),
-                tls,
-                quota,
-                config.proxies());
+        var address = new InetSocketAddress(bound.host(), bound.port());
+        return new ListenerSettings("cluster.members[" + index + "]." + name, address, tls, quota, config.proxies());
     }
 
-    /** An action that starts a server. */
     public interface ServerStarter {
         /** Starts the server, and returns once it is listening. */
         void run() throws IOException;
@@ -110,18 +100,15 @@ public record ListenerSettings(
         try {
             server.run();
         } catch (IOException e) {
-            if (isInUse(e)) {
+            if (Causes.of(e).anyMatch(ListenerSettings::isInUse)) {
                 throw new PortInUseException(key, address, e);
             }
-            throw new IOException(
-                    key + ": " + address + " (expected: an address of this machine): " + rootMessage(e), e);
+            String reason = Causes.root(e).getMessage();
+            throw new IOException(key + ": " + address + " (expected: an address of this machine): " + reason, e);
         }
     }
 
-    /**
-     * Checks that the address can be bound, and otherwise throws as {@link #listen} would. Accepts no connection, and does not reserve the
-     * port.
-     */
+    /** Throws as {@link #listen} would if the address cannot be bound. Accepts no connection, and does not reserve the port. */
     public void requireFree() throws PortInUseException, IOException {
         listen(() -> {
             try (Socket probe = new Socket(Proxy.NO_PROXY)) {
@@ -148,21 +135,8 @@ public record ListenerSettings(
         }
     }
 
-    private static boolean isInUse(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof BindException
-                    && String.valueOf(cause.getMessage()).contains("in use")) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static String rootMessage(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return String.valueOf(cause.getMessage());
+    private static boolean isInUse(Throwable cause) {
+        return cause instanceof BindException
+                && String.valueOf(cause.getMessage()).contains("in use");
     }
 }

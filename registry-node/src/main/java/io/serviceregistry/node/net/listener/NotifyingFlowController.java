@@ -14,19 +14,12 @@ import org.jspecify.annotations.Nullable;
  * An HTTP/2 flow controller that notifies a listener when gRPC or Armeria consumes bytes of a stream. Only the flow controller can observe
  * this, because consuming bytes does not always produce a frame.
  */
-final class NotifyingFlowController implements Http2LocalFlowController {
-    private final Http2LocalFlowController flow;
-    private final Consumer<Http2Stream> listener;
-
-    private NotifyingFlowController(Http2LocalFlowController flow, Consumer<Http2Stream> listener) {
-        this.flow = flow;
-        this.listener = listener;
-    }
+record NotifyingFlowController(Http2LocalFlowController flow, Consumer<Http2Stream> listener)
+        implements Http2LocalFlowController {
 
     static void install(Http2Connection connection, Consumer<Http2Stream> listener) {
-        connection
-                .local()
-                .flowController(new NotifyingFlowController(connection.local().flowController(), listener));
+        var local = connection.local();
+        local.flowController(new NotifyingFlowController(local.flowController(), listener));
     }
 
     @Override

@@ -2,13 +2,8 @@ package io.serviceregistry.node.net.listener;
 
 import java.net.SocketAddress;
 
-/**
- * Thrown if another process listens on an address that this node needs. The one-line message includes the address and its configuration
- * key.
- */
+/** Thrown if another process listens on an address that this node needs. The one-line message names it and its configuration key. */
 public final class PortInUseException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     PortInUseException(String key, SocketAddress address, Throwable cause) {
         super(key + ": " + text(address) + " (expected: a free port; another process listens there)", cause);
     }

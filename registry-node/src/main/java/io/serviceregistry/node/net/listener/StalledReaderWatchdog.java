@@ -57,10 +57,7 @@ public final class StalledReaderWatchdog extends ChannelInboundHandlerAdapter {
         return flushWithin(Objects.requireNonNull(network, "a connection"), RESET_TIMEOUT);
     }
 
-    /**
-     * Returns a future that completes when all pending writes are flushed or the connection is closed. Unlike {@link #flushReset}, it sets no
-     * timeout.
-     */
+    /** Returns a future that completes when all pending writes are flushed or the connection is closed. Sets no timeout. */
     public ChannelFuture flushPending() {
         return Objects.requireNonNull(network, "a connection").writeAndFlush(Unpooled.EMPTY_BUFFER);
     }

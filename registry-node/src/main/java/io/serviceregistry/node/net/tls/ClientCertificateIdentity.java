@@ -7,15 +7,9 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/**
- * The identity in a client certificate, and its expiry time. As in SPIFFE, a certificate has an identity only if it contains exactly one
- * URI.
- */
+/** The identity and expiry time of a client certificate. As in SPIFFE, only a certificate with exactly one URI has an identity. */
 public record ClientCertificateIdentity(String name, long expiresAtMillis) {
-    /**
-     * Pattern of a valid identity. Only {@code spiffe} URIs are accepted, so that no CA can issue a name that collides with a token or
-     * operator name.
-     */
+    /** A valid identity. Only {@code spiffe} URIs match, so that no CA can issue a name that collides with a token or operator name. */
     private static final Pattern NAME = Pattern.compile("spiffe://[A-Za-z0-9._/-]{1,246}");
 
     private static final String KEY = ClientCertificateIdentity.class.getName();

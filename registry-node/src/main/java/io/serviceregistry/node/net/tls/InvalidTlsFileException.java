@@ -8,8 +8,6 @@ import java.nio.file.Path;
  * and never any part of a private key.
  */
 final class InvalidTlsFileException extends Exception {
-    private static final long serialVersionUID = 1L;
-
     InvalidTlsFileException(String key, Path file, String problem) {
         super(MessageEscaper.escapeMessage(key + ": " + file + ' ' + problem));
     }

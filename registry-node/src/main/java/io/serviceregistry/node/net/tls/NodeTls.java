@@ -24,10 +24,7 @@ import org.jspecify.annotations.Nullable;
  * only {@link #reload} blocks.
  */
 public final class NodeTls {
-    /**
-     * A placeholder node id that accepts any node of the cluster, for connecting to an address whose node is unknown. No real node has this
-     * id.
-     */
+    /** A node id that matches any node of the cluster, for connecting to an address whose node is unknown. No real node has it. */
     public static final String ANY_NODE = "*";
 
     public static final List<String> VERSIONS = List.of("TLSv1.3", "TLSv1.2");

@@ -72,8 +72,6 @@ public final class DiskMonitor {
     private long nextAttemptNanos;
 
     /**
-     * Creates a disk monitor, which starts measuring at the first tick.
-     *
      * @param slowAfter the time after which a pending write marks the disk as slow
      * @param failedAfter the time after which a pending write makes the node exit
      * @param blockingExecutor a serial executor with a dedicated thread, which may block on disk I/O

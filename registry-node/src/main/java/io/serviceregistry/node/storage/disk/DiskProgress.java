@@ -9,6 +9,5 @@ package io.serviceregistry.node.storage.disk;
  * @param votesWritten the number of completed writes of the Raft term and vote
  */
 public record DiskProgress(long logAppended, long logFlushed, long votesStarted, long votesWritten) {
-    /** The counters before any write. */
     public static final DiskProgress NONE = new DiskProgress(0, 0, 0, 0);
 }

@@ -5,11 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The Raft operations that {@link DiskMonitor} needs to observe a node's disk and to transfer leadership. Thread-safe. */
 public interface MonitoredDisk {
-    /**
-     * Returns the counters of started and completed disk writes. May block for as long as the disk does.
-     *
-     * @throws IllegalStateException if the log is not open
-     */
+    /** Returns the write counters, or throws {@link IllegalStateException} if the log is not open. May block as long as the disk does. */
     DiskProgress progress();
 
     /**

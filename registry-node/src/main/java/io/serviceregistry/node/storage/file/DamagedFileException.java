@@ -5,8 +5,6 @@ import java.nio.file.Path;
 
 /** Thrown if a {@link RedundantFile} exists, but has no intact copy. */
 public final class DamagedFileException extends IOException {
-    private static final long serialVersionUID = 1;
-
     DamagedFileException(Path file) {
         super(file + " is damaged, and has no intact second copy");
     }

@@ -34,11 +34,7 @@ public final class RedundantFile {
         this.comment = comment;
     }
 
-    /**
-     * Returns the content, or empty if neither copy exists. Modifies no file.
-     *
-     * @throws DamagedFileException if no copy is intact
-     */
+    /** Returns the content, or empty if neither copy exists. Throws {@link DamagedFileException} if neither is intact. Read-only. */
     public Optional<Properties> read() throws IOException {
         Optional<Properties> intact = ChecksummedProperties.read(file);
         if (intact.isEmpty()) {

@@ -12,17 +12,13 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs and counts repairs of the data directory, and retains the files that they remove in numbered directories below {@code damaged}.
- * Thread-safe.
- */
+/** Logs and counts repairs of the data directory, and retains the files that they remove in {@code damaged/NUMBER}. Thread-safe. */
 public final class StorageRepairRecorder {
     /** Number of repairs whose removed files are retained. One repair can remove a whole log, so a failing disk could otherwise fill up. */
     static final int RETAINED_DIRECTORIES = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(StorageRepairRecorder.class);
 
-    /** The kind of damage that was repaired. */
     public enum Kind {
         /** The tail of the log was only partly written when the power failed. It was never acknowledged. */
         TORN_WRITE,
@@ -31,7 +27,6 @@ public final class StorageRepairRecorder {
         /** A metadata file was restored from its second copy. */
         METADATA;
 
-        /** Returns the metric label value for this kind of repair. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
