@@ -21,6 +21,11 @@ public interface SimulatedLoadClient {
         return Collections.nCopies(count, call -> call.completeWith(start.apply(call)));
     }
 
+    /** Returns one caller that passes its calls to the given callers round-robin. */
+    static SimulatedLoadClient inTurn(List<SimulatedLoadClient> callers) {
+        return call -> callers.get((int) (call.number() % callers.size())).call(call);
+    }
+
     /**
      * The call that a driver has assigned to a caller, and the callback for its result. Valid until it is completed.
      */

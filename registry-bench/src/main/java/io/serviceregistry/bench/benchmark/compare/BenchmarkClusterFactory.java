@@ -46,10 +46,14 @@ final class BenchmarkClusterFactory implements AutoCloseable {
                 newDirectory("registry"), programs.checkout(), programs.launcher(), settings));
     }
 
+    /** Returns an etcd cluster that is not started yet. */
+    EtcdCluster newEtcd() {
+        return own(new EtcdCluster(newDirectory("etcd"), programs.etcd()));
+    }
+
     /** Returns a pair of clusters that are not started yet. */
     RegistryAndEtcdClusters newPair() {
-        return new RegistryAndEtcdClusters(
-                newRegistry(""), own(new EtcdCluster(newDirectory("etcd"), programs.etcd())), print);
+        return new RegistryAndEtcdClusters(newRegistry(""), newEtcd(), print);
     }
 
     /** Returns a pair of empty clusters that are ready. */
@@ -57,6 +61,10 @@ final class BenchmarkClusterFactory implements AutoCloseable {
         RegistryAndEtcdClusters pair = newPair();
         pair.both().forEach(BenchmarkedGrpcCluster::startAll);
         return pair;
+    }
+
+    boolean hasConsul() {
+        return Files.isExecutable(programs.consul());
     }
 
     /** Starts three Consul servers and returns immediately. */

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "Compares three registry nodes with three etcd members and three Consul servers on this machine, in turn, and "
                     + "shows ratios. The nodes are started by their launcher, with the shipped configuration.",
             "",
-            "Needs etcd (Debian: etcd-server), and Consul (conda-forge: consul) for the measure consul. Takes less than an "
+            "Needs etcd (Debian: etcd-server), and Consul (conda-forge: consul) for the measures consul and locks. Takes about an "
                     + "hour; nothing else should run meanwhile.",
             "Without --quick, further rows compare with a bare gRPC echo server, a new leader and ZooKeeper."
         })
@@ -36,7 +36,7 @@ public final class CompareCommand extends BenchmarkCommand {
     @Option(names = "--measure", split = ",", description = "Benchmarks to run.")
     private List<ComparisonBenchmark> measures = List.of(ComparisonBenchmark.values());
 
-    @Option(names = "--quick", description = "About 13 minutes: fewer and shorter rounds.")
+    @Option(names = "--quick", description = "About 18 minutes: fewer and shorter rounds.")
     private boolean quick;
 
     @Option(names = "--rounds", description = "Pairs of runs per metric (5; quick: 3).")
@@ -114,16 +114,20 @@ public final class CompareCommand extends BenchmarkCommand {
             require(!spec.commandLine().getParseResult().hasMatchedOption("--measure"), message);
             warnings.add("SKIPPED: " + message);
         }
+        boolean withLocks = selected.contains(ComparisonBenchmark.LOCKS);
+        if (withLocks && !Files.isExecutable(consul)) {
+            warnings.add("SKIPPED: locks and keys beside Consul, which is not installed at " + consul);
+        }
         if (!LaunchedRegistryCluster.prepareClassArchive(nodeLauncher)) {
             warnings.add("WARNING: " + nodeLauncher + " has no class archive, so the nodes start slowly");
         }
 
-        Map<String, Object> results =
-                describe(programs, plan, runDirectory(), selected.contains(ComparisonBenchmark.CONSUL));
+        boolean withConsul = selected.contains(ComparisonBenchmark.CONSUL) || (withLocks && Files.isExecutable(consul));
+        Map<String, Object> results = describe(programs, plan, runDirectory(), withConsul);
         warnings.forEach(this::println);
 
         Map<String, Function<BenchmarkClusterFactory, List<PairedComparison>>> steps = new LinkedHashMap<>();
-        if (needsEtcd && plan.firstWarmUpSeconds() > 0) {
+        if (selected.stream().anyMatch(ComparisonBenchmark::needsWarmGenerator) && plan.firstWarmUpSeconds() > 0) {
             steps.put("generator-warm-up", ThroughputBenchmarks::warmUpGenerator);
         }
         selected.forEach(measure -> steps.put(measure.name().toLowerCase(Locale.ROOT), measure::run));

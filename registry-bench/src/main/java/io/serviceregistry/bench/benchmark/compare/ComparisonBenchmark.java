@@ -21,12 +21,19 @@ enum ComparisonBenchmark {
     /** Measures how long a writer is blocked after the leader is killed. */
     OUTAGE(testbed -> new FailoverBenchmark(testbed.startPair(), testbed.plan()).run()),
     /** Measures registrations, consistent lookups and stale lookups, compared with three Consul servers. */
-    CONSUL(ConsulBenchmark::run);
+    CONSUL(ConsulBenchmark::run),
+    /** Measures lock hand-overs and key writes, compared with etcd and Consul. */
+    LOCKS(LockAndKeyBenchmark::run);
 
     private final Function<BenchmarkClusterFactory, List<PairedComparison>> run;
 
     ComparisonBenchmark(Function<BenchmarkClusterFactory, List<PairedComparison>> run) {
         this.run = run;
+    }
+
+    /** Returns false if the benchmark warms up every load before it measures it, and shares no load with the generator's warm-up. */
+    boolean needsWarmGenerator() {
+        return this != CONSUL && this != LOCKS;
     }
 
     List<PairedComparison> run(BenchmarkClusterFactory testbed) {

@@ -7,7 +7,6 @@ import io.serviceregistry.bench.load.SimulatedLoadClient;
 import io.serviceregistry.bench.load.Workload;
 import io.serviceregistry.bench.report.PairedComparison;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** Holds the connections to one benchmarked system and creates the loads that use them. Every system gets the same loads. */
@@ -66,10 +65,7 @@ final class LoadWorkloadFactory implements AutoCloseable {
     RepeatedLoadRuns sequentialRegistrations(String name) {
         List<SimulatedLoadClient> nodes =
                 Workload.REGISTER.callers(target, size(3, 1, ReadMode.LINEARIZABLE), names, new long[0]);
-        AtomicInteger calls = new AtomicInteger();
-        SimulatedLoadClient caller =
-                completion -> nodes.get(calls.getAndIncrement() % nodes.size()).call(completion);
-        return new RepeatedLoadRuns(testbed, servers, name, List.of(caller));
+        return new RepeatedLoadRuns(testbed, servers, name, List.of(SimulatedLoadClient.inTurn(nodes)));
     }
 
     /** Returns a load that looks up random services out of 100, each with ten instances. */

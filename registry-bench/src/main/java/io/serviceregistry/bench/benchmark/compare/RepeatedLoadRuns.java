@@ -81,6 +81,11 @@ final class RepeatedLoadRuns {
         return compare(name, runs, peer.runs);
     }
 
+    /** Like {@link #compareWith}, for a benchmark with several peers: the rows also name the peer. */
+    List<PairedComparison> compareWithNamed(RepeatedLoadRuns peer) {
+        return compare(name + " (beside " + peer.servers.name() + ")", runs, peer.runs);
+    }
+
     static List<PairedComparison> compare(String name, List<Run> registry, List<Run> peer) {
         interface Metric {
             PairedComparison of(String suffix, String unit, Direction better, Function<Run, Double> value);

@@ -44,6 +44,7 @@ class ComparedSystemsClusterTest {
                 registrationsAreKeysWithLeases(etcd, target);
                 renewalsAndReadsSucceed(target);
             }
+            locksAndKeysWork(new EtcdLockAndKeyTarget(new GrpcChannels(etcd.addresses(), 1)));
         }
     }
 
@@ -53,19 +54,32 @@ class ComparedSystemsClusterTest {
         assumeTrue(Files.isExecutable(program), "consul is not on the PATH: conda-forge has the package");
         try (ConsulApiCluster consul = ConsulApiCluster.start(directory, program)) {
             lookupsFindTheInstancesOnceAfterReplacement(consul);
+            locksAndKeysWork(new ConsulLockAndKeyTarget(consul.httpPorts()));
         }
     }
 
     @Test
-    void nodesFromTheLauncherAcceptTheLoadForConsul() {
+    void nodesFromTheLauncherAcceptTheLoadsForConsulAndLocks() {
         Path checkout = Path.of("..").toAbsolutePath();
         Path launcher = checkout.resolve("registry-node/bin/registry-node");
         assertThat(LaunchedRegistryCluster.prepareClassArchive(launcher)).isTrue();
         try (LaunchedRegistryCluster registry = new LaunchedRegistryCluster(
-                directory, checkout, List.of(launcher.toString()), ConsulBenchmark.SETTINGS)) {
+                directory,
+                checkout,
+                List.of(launcher.toString()),
+                ConsulBenchmark.SETTINGS + LockAndKeyBenchmark.SETTINGS)) {
             registry.startAll();
 
             lookupsFindTheInstancesOnceAfterReplacement(ConsulApiCluster.of(registry));
+            locksAndKeysWork(RegistryLockAndKeyTarget.connect(registry.addresses()));
+        }
+    }
+
+    /** Throws if a call fails or two lock holders overlap. */
+    private static void locksAndKeysWork(LockAndKeyTarget target) {
+        try (target) {
+            LoadDriver.preload(LockAndKeyBenchmark.writers(target, 6), 30);
+            LockAndKeyBenchmark.contention("the system", target).verifyMutualExclusion();
         }
     }
 
