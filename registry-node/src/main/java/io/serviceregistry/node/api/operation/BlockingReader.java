@@ -130,7 +130,12 @@ public final class BlockingReader {
         long remainingNanos = wait.timeout().toNanos() - (clock.monotonicNanos() - startNanos);
         Future<?> timeout =
                 timer.schedule(() -> executor.execute(() -> event.cancel(false)), remainingNanos, TimeUnit.NANOSECONDS);
-        var unused = wait.cancelled().thenRunAsync(() -> event.cancel(false), executor);
+        // A call also reports a cancellation after its response, which needs no task.
+        var unused = wait.cancelled().thenRun(() -> {
+            if (!event.isDone()) {
+                executor.execute(() -> event.cancel(false));
+            }
+        });
         return event.handle((done, failure) -> {
             timeout.cancel(false);
             return null;

@@ -5,6 +5,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.serviceregistry.node.auth.TokenFormat;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
+import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -17,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * threads three times (headers, message and half-close), which costs more than the lookup itself. Lookups go to the pool if they carry a
  * JWT, as a signature check takes a millisecond, or if they are compressed, as one kilobyte may inflate to a megabyte.
  *
- * <p>Instance writes run on the event loop under the same conditions, but only if they are small and few writes are pending. A burst of
- * registrations therefore moves to the pool, and the event loop keeps reading renewals.
+ * <p>Writes of instances, locks and keys run on the event loop under the same conditions, but only if they are small and few writes are
+ * pending. A burst of registrations therefore moves to the pool, and the event loop keeps reading renewals.
  *
  * @param renewals runs only lease renewals, which must not wait behind a burst of registrations or large responses. Compressed renewals go
  *     to the pool, because they are inflated and parsed before any permission or rate limit check, and a stream keeps its thread while it
@@ -49,7 +51,12 @@ public record CallExecutorSelector(Executor renewals, Executor pool, IntSupplier
             RegistrationServiceGrpc.getRegisterMethod().getFullMethodName(),
             RegistrationServiceGrpc.getUpdateMethod().getFullMethodName(),
             RegistrationServiceGrpc.getReportCheckMethod().getFullMethodName(),
-            RegistrationServiceGrpc.getDeregisterMethod().getFullMethodName());
+            RegistrationServiceGrpc.getDeregisterMethod().getFullMethodName(),
+            LockServiceGrpc.getAcquireLockMethod().getFullMethodName(),
+            LockServiceGrpc.getReleaseLockMethod().getFullMethodName(),
+            KeyValueServiceGrpc.getPutKeyMethod().getFullMethodName(),
+            KeyValueServiceGrpc.getDeleteKeyMethod().getFullMethodName(),
+            KeyValueServiceGrpc.getTransactMethod().getFullMethodName());
 
     /** Returns the executor for the call, or null to run it on the event loop (the server's direct executor). */
     @Override

@@ -3,9 +3,13 @@ package io.serviceregistry.node.protocol.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Metadata;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CallExecutorSelectorTest {
     private static final String DISCOVER = "registry.v1.DiscoveryService/Discover";
@@ -47,6 +51,25 @@ class CallExecutorSelectorTest {
         assertThat(executorOf(register, withAuthorization("Bearer eyJh.eyJz.c2ln")))
                 .isSameAs(threads.pool());
         assertThat(executorOf(register, encoded("gzip"))).isSameAs(threads.pool());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "LockService/AcquireLock",
+                "LockService/ReleaseLock",
+                "KeyValueService/PutKey",
+                "KeyValueService/DeleteKey",
+                "KeyValueService/Transact"
+            })
+    void onlySmallWritesOfLocksAndKeysStayOnTheEventLoop(String method) {
+        List<Integer> inline = new ArrayList<>();
+
+        for (int bytes : List.of(256, CallExecutorSelector.MAX_INLINE_BYTES + 1)) {
+            threads.of("registry.v1." + method, new Metadata(), () -> bytes).execute(() -> inline.add(bytes));
+        }
+
+        assertThat(inline).containsExactly(256);
     }
 
     @Test
