@@ -1,5 +1,6 @@
 package io.serviceregistry.client;
 
+import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
 import java.time.Duration;
 import java.util.Map;
@@ -18,16 +19,6 @@ final class BlockingWaits {
                 failure);
     }
 
-    /** Returns the exception for a thread that was interrupted while it waited. An interrupted write is indeterminate. */
-    static RegistryException interrupted(boolean write, InterruptedException cause) {
-        Outcome outcome = write ? Outcome.INDETERMINATE : Outcome.NOT_APPLIED;
-        ErrorDetails details = new ErrorDetails(ErrorReason.CANCELLED, outcome, !write, Map.of());
-        String message = "interrupted while waiting for a response";
-        return write
-                ? new IndeterminateException(message, details, cause)
-                : new UnavailableException(message, details, cause);
-    }
-
     /** Blocks until the watch is in sync, with the exceptions of {@link InstanceWatch#awaitSynced}. */
     static void awaitSynced(ReconnectingWatch watch, Duration timeout) {
         WatchState state;
@@ -39,7 +30,7 @@ final class BlockingWaits {
                     timeout.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw interrupted(false, e);
+            throw BlockingCalls.interrupted(false, e);
         }
         if (state instanceof WatchState.Rejected rejected) {
             throw rejected.cause();

@@ -1,6 +1,7 @@
 package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.ClientRuntime;
+import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class Registration implements AutoCloseable {
                             timeout.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw BlockingWaits.interrupted(false, e);
+            throw BlockingCalls.interrupted(false, e);
         }
         return registeredOrThrow(state, " after " + timeout.toMillis() + " ms");
     }

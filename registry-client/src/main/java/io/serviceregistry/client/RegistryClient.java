@@ -1,8 +1,14 @@
 package io.serviceregistry.client;
 
+import static io.serviceregistry.client.internal.call.BlockingCalls.join;
+
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.backup.BackupFileVerifier;
 import io.serviceregistry.client.internal.channel.BearerToken;
+import io.serviceregistry.client.internal.kv.RemoteKeyValueStore;
+import io.serviceregistry.client.internal.lock.RemoteLockClient;
+import io.serviceregistry.client.kv.KeyValueStore;
+import io.serviceregistry.client.lock.LockClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,8 +18,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -64,6 +68,26 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns the asynchronous API of this client, whose methods return futures. */
     public AsyncRegistryClient async() {
         return async;
+    }
+
+    /** Returns the locks, leader elections and sessions of the default namespace. */
+    public LockClient locks() {
+        return locks(InstanceKey.DEFAULT_NAMESPACE);
+    }
+
+    /** Returns the locks, leader elections and sessions of a namespace. */
+    public LockClient locks(String namespace) {
+        return new RemoteLockClient(runtime, namespace);
+    }
+
+    /** Returns the key-value store of the default namespace. */
+    public KeyValueStore kv() {
+        return kv(InstanceKey.DEFAULT_NAMESPACE);
+    }
+
+    /** Returns the key-value store of a namespace. */
+    public KeyValueStore kv(String namespace) {
+        return new RemoteKeyValueStore(runtime, namespace);
     }
 
     /** Returns the name of this client, as used in logs, thread names and metrics. */
@@ -460,23 +484,12 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Closes all registrations, which deregisters them unless their options prevent it, and then cancels all views, watches and calls.
-     * Blocks for at most the close timeout plus about four seconds. Has no effect if this client is already closed.
+     * Closes all registrations, which deregisters them unless their options prevent it, and releases all locks. Then cancels all views,
+     * watches and calls. Blocks for at most the close timeout plus about four seconds. Has no effect if this client is already closed.
      */
     @Override
     public void close() {
         runtime.close();
-    }
-
-    private static <T> T join(CompletableFuture<T> future, boolean write) {
-        try {
-            return future.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw BlockingWaits.interrupted(write, e);
-        }
     }
 
     /** A builder of {@link RegistryClient} instances. Not thread-safe. */

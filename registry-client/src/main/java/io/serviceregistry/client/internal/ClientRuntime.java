@@ -12,6 +12,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.internal.backup.BackupDownloader;
+import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.Backoff;
 import io.serviceregistry.client.internal.call.CallExecutor;
 import io.serviceregistry.client.internal.call.NodeSelector;
@@ -29,6 +30,7 @@ import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseCounters;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
 import io.serviceregistry.client.internal.lease.RegistrationDependencies;
+import io.serviceregistry.client.internal.lock.SessionKeeper;
 import io.serviceregistry.client.internal.member.MemberDiscovery;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
@@ -93,6 +95,8 @@ public final class ClientRuntime implements AutoCloseable {
     private final LiveServiceView.Environment viewEnvironment;
     private final Set<LiveServiceView> views = ConcurrentHashMap.newKeySet();
     private final Set<AutoRenewedRegistration> registrations = ConcurrentHashMap.newKeySet();
+    private final SessionKeeper sessions;
+    private final BackgroundLoop.Group loops;
     private final DeregisterOnExitHook exitHook;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -122,6 +126,8 @@ public final class ClientRuntime implements AutoCloseable {
         Backoff backoff = new Backoff(REGISTRATION_BACKOFF, random);
         InstantSource wallClock = InstantSource.system();
         registrationEnvironment = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, notifier);
+        sessions = new SessionKeeper(calls, scheduler, renewer, callbacks, config.closeTimeout());
+        loops = new BackgroundLoop.Group(callbacks, new Backoff(REGISTRATION_BACKOFF, random));
         exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
         if (config.learnMembers()) {
             var members = new GrpcClusterMemberLister(calls, channels, callbacks);
@@ -151,6 +157,15 @@ public final class ClientRuntime implements AutoCloseable {
 
     public RegistryRpcs calls() {
         return calls;
+    }
+
+    public SessionKeeper sessions() {
+        return sessions;
+    }
+
+    /** Returns the loops that run elections and the watches of locks and keys. */
+    public BackgroundLoop.Group loops() {
+        return loops;
     }
 
     public ClientConfig config() {
@@ -238,14 +253,21 @@ public final class ClientRuntime implements AutoCloseable {
         return callbacks;
     }
 
-    /** Closes registrations, then calls, then connections. Takes at most the close timeout plus about four seconds. */
+    /** Closes registrations and sessions, then calls, then connections. Takes at most the close timeout plus about four seconds. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
         Duration timeout = config.closeTimeout();
-        awaitAll(registrations.stream().map(registration -> registration.close(timeout)), timeout.plusSeconds(1));
+        // Leaders get time to stop their work before their sessions are closed.
+        CompletableFuture<Void> released = loops.stopAll()
+                .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(stopped -> sessions.closeAll());
+        awaitAll(
+                Stream.concat(
+                        Stream.of(released), registrations.stream().map(registration -> registration.close(timeout))),
+                timeout.plusSeconds(1));
         awaitAll(views.stream().map(LiveServiceView::close), Duration.ofSeconds(1));
         awaitAll(watches.stream().map(ReconnectingWatch::close), Duration.ofSeconds(1));
         exitHook.uninstall();

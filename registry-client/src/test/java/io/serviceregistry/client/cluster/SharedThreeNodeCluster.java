@@ -18,7 +18,8 @@ final class SharedThreeNodeCluster implements AutoCloseable {
     private static final String LONG_DISK_TIMEOUT = "disk:\n  failed-after: 12s\n";
 
     private final Path directory = temporaryDirectory();
-    private final NodeProcesses nodes = NodeProcesses.started(3, directory, LONG_DISK_TIMEOUT);
+    private final NodeProcesses nodes =
+            NodeProcesses.started(3, directory, LONG_DISK_TIMEOUT + "kv:\n  enabled: true\n");
     private final ClusterObserver observer = new ClusterObserver(nodes);
     private final RegistryClient client =
             RegistryClient.builder().addresses(nodes.addresses()).build();

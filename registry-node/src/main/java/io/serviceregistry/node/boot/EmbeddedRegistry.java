@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A single-node cluster in this JVM, for development and for application tests. It is a real node that writes its Raft log to disk and
- * listens on free loopback ports.
+ * listens on free loopback ports. Its key-value store is enabled.
  *
  * <pre>{@code
  * try (EmbeddedRegistry registry = EmbeddedRegistry.start();
@@ -177,6 +177,8 @@ public final class EmbeddedRegistry implements AutoCloseable {
             raft:
               election-timeout-min: 150ms
               election-timeout-max: 300ms
+            kv:
+              enabled: true
             checks:
               allow: loopback
             stop:

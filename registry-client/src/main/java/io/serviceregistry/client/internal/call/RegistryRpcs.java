@@ -103,6 +103,9 @@ public final class RegistryRpcs implements RegistrationRpcs {
             .setConsistency(Consistency.CONSISTENCY_LOCAL)
             .build();
 
+    /** Duration of one long poll of a watch. With the attempt timeout, it bounds the time until a frozen node is noticed. */
+    public static final long WATCH_POLL_MILLIS = 5_000;
+
     private final CallExecutor caller;
     private final RequestIdAllocator ids;
     private final RequestIdTimeSource stamps;
@@ -278,6 +281,31 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return caller.lastFailure();
     }
 
+    /** Sends a read whose request has the default consistency. */
+    public <Q, R> CompletableFuture<R> linearizableRead(
+            MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
+        return read(method, request, ReadOptions.getDefaultInstance(), header);
+    }
+
+    /**
+     * Sends a request that a node may hold for {@code waitMillis}. The time limits are extended by the wait, so that only a node which
+     * overruns it counts as unhealthy.
+     */
+    public <Q, R> CompletableFuture<R> longPoll(
+            MethodDescriptor<Q, R> method,
+            Q request,
+            CallRetrySafety kind,
+            long waitMillis,
+            Function<R, ResponseHeader> header) {
+        long now = caller.nowNanos();
+        CallTimeLimits limits = new CallTimeLimits(
+                now,
+                now + deadline.plusMillis(waitMillis).toNanos(),
+                attemptTimeout.plusMillis(waitMillis).toNanos());
+        // The header of a write dates from before the wait, so it does not confirm the registry time.
+        return caller.call(new UnaryCallSpec<>(method, request, kind, header).upToDateIf(response -> false), limits);
+    }
+
     /** Sends a read. Its response proves that the node is up to date only if the read is linearizable. */
     private <Q, R> CompletableFuture<R> read(
             MethodDescriptor<Q, R> method, Q request, ReadOptions read, Function<R, ResponseHeader> header) {
@@ -294,7 +322,7 @@ public final class RegistryRpcs implements RegistrationRpcs {
     }
 
     /** Sends a write with a new request id, and releases the id when the call completes. */
-    private <Q, R> CompletableFuture<R> writeWithId(
+    public <Q, R> CompletableFuture<R> writeWithId(
             MethodDescriptor<Q, R> method, Function<RequestId, Q> request, Function<R, ResponseHeader> header) {
         CallTimeLimits limits = limits(); // the deadline includes fetching the registry time
         return stamps.stamp(limits).thenCompose(stampMillis -> {

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -95,6 +96,11 @@ public final class LeaseRenewer {
         counts.active(leases.size());
         dueQueue.schedule(lease, lease.dueAfter(random.nextDouble()));
         scheduleTick();
+    }
+
+    /** Returns the time at which the last acknowledged renewal of a lease was sent. The lease must be one that is being renewed. */
+    public long renewedNanos(long leaseId) {
+        return Objects.requireNonNull(leases.get(leaseId)).renewedNanos;
     }
 
     /** Stops renewing a lease. Its listener receives no further callbacks. */

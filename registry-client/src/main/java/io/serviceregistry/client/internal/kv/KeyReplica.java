@@ -1,0 +1,100 @@
+package io.serviceregistry.client.internal.kv;
+
+import io.serviceregistry.client.internal.call.BlockingCalls;
+import io.serviceregistry.client.internal.call.CallRetrySafety;
+import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.kv.StoredKey;
+import io.serviceregistry.proto.v1.KeyEntry;
+import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
+import io.serviceregistry.proto.v1.ListKeysRequest;
+import io.serviceregistry.proto.v1.ListKeysResponse;
+import io.serviceregistry.proto.v1.WatchKeysRequest;
+import io.serviceregistry.proto.v1.WatchKeysResponse;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An immutable copy of the keys with a prefix at one revision. Its methods block, and throw {@link CancellationException} once
+ * {@code cancelled} completes.
+ */
+record KeyReplica(KeyReplica.Source source, SortedMap<String, StoredKey> entries, long revision) {
+    private static final int MAX_PAGE_SIZE = 1_000;
+
+    /** The keys to copy. */
+    record Source(RegistryRpcs calls, String namespace, String prefix, CompletableFuture<?> cancelled) {
+        private <R> R await(CompletableFuture<R> call) {
+            return BlockingCalls.joinUnless(call, cancelled).orElseThrow(CancellationException::new);
+        }
+    }
+
+    /** Lists the keys. If the pages reflect different revisions, applies the changes between them, so that no transaction is split. */
+    static KeyReplica load(Source source) {
+        while (true) {
+            var request = ListKeysRequest.newBuilder()
+                    .setNamespace(source.namespace())
+                    .setPrefix(source.prefix())
+                    .setPageSize(MAX_PAGE_SIZE);
+            SortedMap<String, StoredKey> entries = new TreeMap<>();
+            long first = 0;
+            long last;
+            do {
+                ListKeysResponse page = source.await(source.calls()
+                        .linearizableRead(
+                                KeyValueServiceGrpc.getListKeysMethod(), request.build(), ListKeysResponse::getHeader));
+                page.getEntriesList().forEach(entry -> entries.put(entry.getKey(), storedKey(entry)));
+                last = page.getRevision();
+                first = first == 0 ? last : first;
+                request.setPageToken(page.getNextPageToken());
+            } while (!request.getPageToken().isEmpty());
+            Optional<KeyReplica> replica =
+                    Optional.of(new KeyReplica(source, Collections.unmodifiableSortedMap(entries), first));
+            while (replica.isPresent() && replica.get().revision() < last) {
+                replica = replica.get().poll(1);
+            }
+            if (replica.isPresent()) {
+                return replica.get();
+            }
+        }
+    }
+
+    /** Waits for changes, and returns the copy after them. Returns empty if the registry no longer knows the changes. */
+    Optional<KeyReplica> poll(long waitMillis) {
+        WatchKeysRequest request = WatchKeysRequest.newBuilder()
+                .setNamespace(source.namespace())
+                .setPrefix(source.prefix())
+                .setAfterRevision(revision)
+                .setWaitMillis(waitMillis)
+                .build();
+        WatchKeysResponse changes = source.await(source.calls()
+                .longPoll(
+                        KeyValueServiceGrpc.getWatchKeysMethod(),
+                        request,
+                        CallRetrySafety.READ,
+                        waitMillis,
+                        WatchKeysResponse::getHeader));
+        if (changes.getResync()) {
+            return Optional.empty();
+        }
+        if (changes.getWrittenCount() + changes.getDeletedCount() == 0) {
+            return Optional.of(new KeyReplica(source, entries, changes.getRevision()));
+        }
+        SortedMap<String, StoredKey> next = new TreeMap<>(entries);
+        changes.getDeletedList().forEach(next::remove);
+        changes.getWrittenList().forEach(entry -> next.put(entry.getKey(), storedKey(entry)));
+        return Optional.of(new KeyReplica(source, Collections.unmodifiableSortedMap(next), changes.getRevision()));
+    }
+
+    static StoredKey storedKey(KeyEntry entry) {
+        return new StoredKey(
+                entry.getKey(),
+                entry.getValue().toByteArray(),
+                entry.getFlags(),
+                entry.getCreatedRevision(),
+                entry.getModifiedRevision(),
+                entry.getSessionId());
+    }
+}

@@ -1,0 +1,123 @@
+package io.serviceregistry.client.internal.lock;
+
+import io.serviceregistry.client.ErrorDetails;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.Outcome;
+import io.serviceregistry.client.UnavailableException;
+import io.serviceregistry.client.internal.call.BlockingCalls;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
+import io.serviceregistry.client.internal.lease.LeaseRenewer;
+import io.serviceregistry.proto.v1.CloseSessionRequest;
+import io.serviceregistry.proto.v1.CloseSessionResponse;
+import io.serviceregistry.proto.v1.LockServiceGrpc;
+import io.serviceregistry.proto.v1.OpenSessionRequest;
+import io.serviceregistry.proto.v1.OpenSessionResponse;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+
+/** Opens the sessions of one client, has them renewed, and closes them when the client is closed. Thread-safe. */
+public final class SessionKeeper {
+    /** Maximum number of sessions opened for one request. The first is often slow because it has to connect. */
+    private static final int MAX_SLOW_OPENS = 3;
+
+    private final RegistryRpcs calls;
+    private final SerialScheduler scheduler;
+    private final LeaseRenewer renewer;
+    private final Executor callbacks;
+    private final Duration closeTimeout;
+    private final Set<RenewedSession> sessions = ConcurrentHashMap.newKeySet();
+    private volatile boolean closed;
+
+    public SessionKeeper(
+            RegistryRpcs calls,
+            SerialScheduler scheduler,
+            LeaseRenewer renewer,
+            Executor callbacks,
+            Duration closeTimeout) {
+        this.calls = calls;
+        this.scheduler = scheduler;
+        this.renewer = renewer;
+        this.callbacks = callbacks;
+        this.closeTimeout = closeTimeout;
+    }
+
+    /** Reports the loss of all sessions, and closes each when its listeners have returned. */
+    public CompletableFuture<Void> closeAll() {
+        closed = true;
+        return CompletableFuture.allOf(sessions.stream().map(this::loseAndClose).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Opens a session, or returns empty once {@code cancelled} completes. A session that opens after the wait has ended is closed. */
+    Optional<RenewedSession> open(String namespace, String name, Duration ttl, CompletableFuture<?> cancelled) {
+        var request = OpenSessionRequest.newBuilder()
+                .setNamespace(namespace)
+                .setName(name)
+                .setTtlMillis(ttl.toMillis());
+        for (int attempt = 0; attempt < MAX_SLOW_OPENS; attempt++) {
+            long sentNanos = nowNanos();
+            CompletableFuture<OpenSessionResponse> call = calls.writeWithId(
+                    LockServiceGrpc.getOpenSessionMethod(),
+                    id -> request.setRequestId(id).build(),
+                    OpenSessionResponse::getHeader);
+            boolean used = false;
+            try {
+                Optional<OpenSessionResponse> response = BlockingCalls.joinUnless(call, cancelled);
+                // The TTL counts from the sending, so a slow response may leave too little time for the first renewal.
+                if (response.isEmpty() || nowNanos() - sentNanos < ttl.toNanos() / 2) {
+                    used = response.isPresent();
+                    return response.map(opened -> keep(namespace, opened, sentNanos));
+                }
+            } finally {
+                if (!used) {
+                    var unused = call.thenCompose(opened ->
+                            closeInRegistry(namespace, opened.getSession().getId()));
+                }
+            }
+        }
+        throw new UnavailableException(
+                "OpenSession: the registry takes more than half of the TTL to respond; use a longer TTL",
+                new ErrorDetails(ErrorReason.DEADLINE_PASSED, Outcome.NOT_APPLIED, true, Map.of()),
+                null);
+    }
+
+    CompletableFuture<CloseSessionResponse> closeInRegistry(String namespace, long sessionId) {
+        var request = CloseSessionRequest.newBuilder().setNamespace(namespace).setSessionId(sessionId);
+        return calls.writeWithId(
+                LockServiceGrpc.getCloseSessionMethod(),
+                id -> request.setRequestId(id).build(),
+                CloseSessionResponse::getHeader);
+    }
+
+    long nowNanos() {
+        return scheduler.nowNanos();
+    }
+
+    private RenewedSession keep(String namespace, OpenSessionResponse opened, long sentNanos) {
+        long id = opened.getSession().getId();
+        RenewedSession session = new RenewedSession(
+                id,
+                Duration.ofMillis(opened.getSession().getTtlMillis()),
+                sentNanos,
+                new RenewedSession.Environment(scheduler, renewer, callbacks, closeTimeout),
+                () -> closeInRegistry(namespace, id));
+        sessions.add(session);
+        var unused = session.finished().thenRun(() -> sessions.remove(session));
+        session.start(ClusterIdentity.of(opened.getHeader()));
+        if (closed) {
+            unused = loseAndClose(session);
+        }
+        return session;
+    }
+
+    private CompletableFuture<Void> loseAndClose(RenewedSession session) {
+        session.lose("the client was closed", false);
+        return session.finished().thenCompose(done -> session.closeAsync());
+    }
+}

@@ -1,0 +1,124 @@
+package io.serviceregistry.client.internal.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.serviceregistry.client.RenewalStatus;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
+import io.serviceregistry.client.internal.lease.LeaseRenewer;
+import io.serviceregistry.client.internal.lease.RenewalStreams;
+import io.serviceregistry.client.testkit.ManualScheduler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class RenewedSessionTest {
+    private static final Duration TTL = Duration.ofSeconds(10);
+
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final List<Long> requests = new ArrayList<>();
+    private final AtomicInteger losses = new AtomicInteger();
+    private final AtomicInteger closes = new AtomicInteger();
+    private final LeaseRenewer renewer = new LeaseRenewer(
+            scheduler,
+            new RenewalStreams() {
+                @Override
+                public void send(String node, long correlationId, List<Long> leaseIds) {
+                    requests.add(correlationId);
+                }
+
+                @Override
+                public void reset(String node) {}
+            },
+            () -> List.of("n1"),
+            () -> 0);
+    private long pausedNanos;
+
+    /** A clock that can jump ahead of the timers, as after a pause of the process. */
+    private final SerialScheduler pausable = new SerialScheduler() {
+        @Override
+        public long nowNanos() {
+            return scheduler.nowNanos() + pausedNanos;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            scheduler.execute(task);
+        }
+
+        @Override
+        public void schedule(long delayNanos, Runnable task) {
+            scheduler.schedule(delayNanos, task);
+        }
+    };
+
+    private final RenewedSession session = open();
+
+    @Test
+    void isLostAtFourFifthsOfTheTtlAfterTheLastAcknowledgedRenewalWasSent() {
+        scheduler.advance(Duration.ofMillis(3_400)); // the first renewal is sent after a third of the TTL
+        scheduler.advance(Duration.ofSeconds(3));
+        acknowledgeFirstRenewal(Map.of());
+        scheduler.advance(Duration.ofMillis(4_800));
+        assertThat(losses).hasValue(0);
+        scheduler.advance(Duration.ofMillis(200));
+        assertThat(losses).hasValue(1);
+        assertThat(session.remainingTtl()).isBetween(Duration.ofMillis(1_800), Duration.ofSeconds(2));
+        assertThat(closes).as("the holder may use the rest of the TTL").hasValue(0);
+        assertThat(renewer.size()).isZero();
+    }
+
+    @Test
+    void isNotOpenAfterAPauseEvenIfNoTimerHasRun() {
+        pausedNanos = Duration.ofSeconds(8).toNanos();
+        assertThat(session.isOpen()).isFalse();
+        assertThat(losses).hasValue(1);
+    }
+
+    @Test
+    void lateAcknowledgementDoesNotReviveIt() {
+        scheduler.advance(Duration.ofSeconds(4));
+        pausedNanos = Duration.ofSeconds(4).toNanos();
+        acknowledgeFirstRenewal(Map.of());
+        assertThat(session.isOpen()).isFalse();
+    }
+
+    @Test
+    void hasNoTimeLeftIfTheRegistryHasEndedIt() {
+        scheduler.advance(Duration.ofSeconds(4));
+        acknowledgeFirstRenewal(Map.of(7L, RenewalStatus.UNKNOWN));
+        session.onLoss(losses::incrementAndGet);
+        assertThat(losses).hasValue(2);
+        assertThat(session.remainingTtl()).isZero();
+    }
+
+    @Test
+    void closingIsNoLoss() {
+        session.close();
+        session.close();
+        scheduler.advance(TTL);
+        assertThat(closes).hasValue(1);
+        assertThat(losses).hasValue(0);
+        assertThat(requests).isEmpty();
+    }
+
+    private RenewedSession open() {
+        RenewedSession opened = new RenewedSession(
+                7,
+                TTL,
+                scheduler.nowNanos(),
+                new RenewedSession.Environment(pausable, renewer, Runnable::run, TTL),
+                () -> CompletableFuture.completedFuture(closes.incrementAndGet()));
+        opened.onLoss(losses::incrementAndGet);
+        opened.start(ClusterIdentity.UNKNOWN);
+        return opened;
+    }
+
+    private void acknowledgeFirstRenewal(Map<Long, RenewalStatus> exceptions) {
+        renewer.onResponse("n1", requests.get(0), ClusterIdentity.UNKNOWN, exceptions);
+    }
+}
