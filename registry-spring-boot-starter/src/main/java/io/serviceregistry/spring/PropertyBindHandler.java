@@ -20,7 +20,7 @@ final class PropertyBindHandler extends AbstractBindHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyBindHandler.class);
 
     private static final String NORMALIZED =
-            "serviceregistry\\.(namespace|(instance|registration|discovery)\\.(?!metadata$)[a-z-]+)";
+            "serviceregistry\\.(namespace|(instance|registration|discovery|election)\\.(?!metadata$)[a-z-]+)";
 
     /**
      * The thresholds from which a duration without a unit is read as milliseconds instead of seconds. Earlier releases always read

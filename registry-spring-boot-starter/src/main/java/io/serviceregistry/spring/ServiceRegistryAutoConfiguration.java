@@ -2,20 +2,27 @@ package io.serviceregistry.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.kv.KeyValueStore;
+import io.serviceregistry.client.lock.LockClient;
+import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.client.metrics.RegistryClientMetrics;
+import java.net.InetAddress;
+import java.util.Objects;
+import java.util.Optional;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Auto-configuration for the application's shared {@code RegistryClient} and its metrics. */
+/** Auto-configuration for the application's shared {@code RegistryClient}, its locks, keys and metrics, and the leader election. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "serviceregistry.enabled", matchIfMissing = true)
-@EnableConfigurationProperties(ServiceRegistryProperties.class)
+@EnableConfigurationProperties({ServiceRegistryProperties.class, ElectionProperties.class})
 class ServiceRegistryAutoConfiguration {
 
     @Bean
@@ -28,6 +35,42 @@ class ServiceRegistryAutoConfiguration {
     @ConditionalOnMissingBean
     RegistryClient registryClient(ServiceRegistryProperties properties) {
         return RegistryClientFactory.create(properties);
+    }
+
+    /** Provides the locks of the application's namespace. The bean has no threads and sends nothing until it is used. */
+    @Bean
+    @ConditionalOnMissingBean
+    LockClient registryLockClient(RegistryClient client, ServiceRegistryProperties properties) {
+        return client.locks(properties.namespace());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    KeyValueStore registryKeyValueStore(RegistryClient client, ServiceRegistryProperties properties) {
+        return client.kv(properties.namespace());
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "serviceregistry.election.enabled", havingValue = "true")
+    ApplicationLeadership applicationLeadership(
+            LockClient locks,
+            ElectionProperties election,
+            ServiceRegistryProperties properties,
+            ApplicationContext context) {
+        String name = Objects.requireNonNullElse(
+                election.name(),
+                context.getEnvironment()
+                        .getProperty("spring.application.name", "")
+                        .strip());
+        String value = Optional.ofNullable(election.value())
+                .or(() -> Optional.ofNullable(properties.instance().id()))
+                .or(() -> MachineAddress.ofFirstInterface().map(InetAddress::getHostAddress))
+                .orElse("");
+        try {
+            return new ApplicationLeadership(locks, new LockSpec(name, value, election.ttl()), context);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("serviceregistry.election." + e.getMessage(), e);
+        }
     }
 
     /** Provides the client's meter binder, which Spring Boot binds to the application's meter registry. */
