@@ -27,6 +27,17 @@ final class HelpExamples {
         services --ns shop
         namespaces
         instance payments p1
+        lock nightly-report --try -- ./report.sh
+        locks
+        session list
+        session close 1798291234567901
+        kv get config/payments/timeout
+        kv put config/payments/timeout 5s
+        kv delete --prefix config/payments/
+        kv list config/
+        kv watch config/
+        kv export config/
+        kv import consul-export.json
         status 10.0.0.1:7401 10.0.0.2:7401
         override set payments p1 --status DOWN --reason "disk is full"
         override clear payments p1

@@ -37,6 +37,11 @@ import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.GlobalOptions;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.command.common.UsageErrors;
+import io.serviceregistry.cli.command.kv.ImportKeysCommand;
+import io.serviceregistry.cli.command.kv.KeyValueCliCommand;
+import io.serviceregistry.cli.command.lock.ListLocksCliCommand;
+import io.serviceregistry.cli.command.lock.LockCliCommand;
+import io.serviceregistry.cli.command.lock.SessionCliCommand;
 import io.serviceregistry.cli.command.option.DurationConverter;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import java.time.Duration;
@@ -68,8 +73,9 @@ import picocli.CommandLine.ScopeType;
             "3:not found",
             "4:unavailable; the change was not applied",
             "5:outcome unknown; the change may have been applied",
-            "6:fenced; a newer registration has replaced the lease",
-            "7:access denied; no valid token, or a missing permission"
+            "6:fenced; a newer registration has replaced the lease, or the lock was lost",
+            "7:access denied; no valid token, or a missing permission",
+            "8:another session holds the lock"
         })
 public final class RegistryCtl extends CommandGroup {
     private static final char REPLACEMENT_CHARACTER = '\uFFFD';
@@ -126,6 +132,19 @@ public final class RegistryCtl extends CommandGroup {
                 new LazySubcommand(new ListServicesCliCommand()),
                 new LazySubcommand(new ListNamespacesCliCommand()),
                 new LazySubcommand(new ShowInstanceCliCommand()),
+                new LazySubcommand(new LockCliCommand()),
+                new LazySubcommand(new ListLocksCliCommand()),
+                new LazySubcommand(
+                        new SessionCliCommand(), new SessionCliCommand.ListAll(), new SessionCliCommand.Close()),
+                new LazySubcommand(
+                        new KeyValueCliCommand(),
+                        new KeyValueCliCommand.Get(),
+                        new KeyValueCliCommand.Put(),
+                        new KeyValueCliCommand.Delete(),
+                        new KeyValueCliCommand.ListAll(),
+                        new KeyValueCliCommand.Watch(),
+                        new KeyValueCliCommand.Export(),
+                        new ImportKeysCommand()),
                 new LazySubcommand(new NodeStatusCommand()),
                 new LazySubcommand(
                         new StatusOverrideCliCommand(),

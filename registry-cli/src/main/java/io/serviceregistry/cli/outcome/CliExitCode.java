@@ -13,10 +13,12 @@ public enum CliExitCode {
     UNAVAILABLE(4),
     /** The change may have been applied, or may still be. Check the state before retrying. */
     INDETERMINATE(5),
-    /** A newer registration of the instance has replaced the caller's lease. */
+    /** A newer registration of the instance has replaced the caller's lease, or the caller has lost its lock. */
     FENCED(6),
     /** The caller has no valid token or lacks a permission. The change was not applied. */
-    REFUSED(7);
+    REFUSED(7),
+    /** Another session holds the lock. The command was not run. */
+    LOCKED(8);
 
     private final int number;
 

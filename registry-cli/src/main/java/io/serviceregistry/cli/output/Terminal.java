@@ -1,6 +1,8 @@
 package io.serviceregistry.cli.output;
 
+import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +66,15 @@ public final class Terminal {
     public void print(List<String> lines) {
         clearProgress();
         lines.forEach(out::println);
+    }
+
+    /** Writes bytes unchanged to standard output. Throws if that fails, so that a full disk does not leave a truncated file unnoticed. */
+    public void write(byte[] bytes) {
+        clearProgress();
+        out.writeBytes(bytes);
+        if (out.checkError()) {
+            throw new UncheckedIOException(new IOException("cannot write to standard output"));
+        }
     }
 
     public void print(TextTable table) {

@@ -44,6 +44,7 @@ class NodeConfigFileTest {
                 dns: {enabled: true, port: 8612}
                 consul: {enabled: true, port: 8512}
                 eureka: {enabled: true, port: 8772}
+                kv: {enabled: true}
                 """);
     }
 

@@ -1,0 +1,100 @@
+package io.serviceregistry.cli.command.kv;
+
+import io.serviceregistry.cli.output.ProgressLine;
+import io.serviceregistry.cli.time.PollingDeadline;
+import io.serviceregistry.client.ErrorReason;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.kv.KeyValueTransaction;
+import io.serviceregistry.client.kv.StoredKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code kv import} command. */
+@Command(
+        name = "import",
+        description = {
+            "Import keys from the output of 'consul kv export' or 'kv export'.",
+            "Validates the whole file first, and then writes as fast as the rate limit allows. Overwrites existing keys, and deletes none. It is safe to repeat."
+        })
+public final class ImportKeysCommand extends KeyValueCliCommand.Subcommand {
+    private static final int MAX_BATCH_KEYS = 64; // the limit of a transaction
+
+    /** Maximum size of the values of a batch of several keys. A quarter of the default rate limit, so that other writers get a turn. */
+    private static final int MAX_BATCH_BYTES = 64 << 10;
+
+    /** How long one batch is retried while the registry is overloaded. */
+    private static final Duration MAX_THROTTLED = Duration.ofMinutes(10);
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "File to import, or - for standard input.")
+    private String file = "";
+
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "Text to prepend to every key, such as team-a/.")
+    private String prefix = "";
+
+    @Override
+    protected void execute() {
+        List<StoredKey> entries = new ArrayList<>(InputFile.read(file, in -> ConsulExportFile.read(in, prefix)));
+        // Only the registry knows its kv.max-value-size. The largest value goes first, so that it is rejected before
+        // anything is written.
+        entries.stream()
+                .max(Comparator.comparingInt(entry -> entry.value().length))
+                .ifPresent(largest -> Collections.swap(entries, 0, entries.indexOf(largest)));
+        long totalBytes = size(entries);
+        long bytes = 0;
+        int imported = 0;
+        try (ProgressLine progress = session.progress()) {
+            while (imported < entries.size()) {
+                int count = writeBatch(entries.subList(imported, entries.size()));
+                bytes += size(entries.subList(imported, imported + count));
+                imported += count;
+                progress.bytes("Importing", bytes, totalBytes);
+            }
+        } catch (RegistryException e) {
+            throw new RegistryException(
+                    "stopped at key " + entries.get(imported).key() + ", after " + imported + " of " + entries.size()
+                            + " keys: " + e.getMessage(),
+                    e.details(),
+                    e);
+        }
+        session.print(result().put("imported", imported), "Imported " + imported + (imported == 1 ? " key" : " keys"));
+    }
+
+    private static long size(List<StoredKey> entries) {
+        return entries.stream()
+                .mapToLong(entry -> entry.key().length() + entry.value().length)
+                .sum();
+    }
+
+    /** Writes the first entries in one transaction, and returns their number. */
+    private int writeBatch(List<StoredKey> entries) {
+        KeyValueTransaction batch = store().transaction();
+        int count = 0;
+        int bytes = 0;
+        for (StoredKey entry : entries) {
+            byte[] value = entry.value();
+            bytes += value.length;
+            if (count == MAX_BATCH_KEYS || (count > 0 && bytes > MAX_BATCH_BYTES)) {
+                break;
+            }
+            batch.put(entry.key(), value, entry.flags());
+            count++;
+        }
+        PollingDeadline retries = PollingDeadline.of(session.clock(), MAX_THROTTLED, Duration.ofMillis(200));
+        while (true) {
+            try {
+                batch.commit();
+                return count;
+            } catch (RegistryException e) {
+                if (e.reason() != ErrorReason.OVERLOADED || !retries.pause()) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

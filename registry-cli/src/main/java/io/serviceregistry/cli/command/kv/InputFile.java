@@ -1,0 +1,32 @@
+package io.serviceregistry.cli.command.kv;
+
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Reads a file that the command line names, where {@code -} means standard input. */
+final class InputFile {
+    /** Reads the content of a stream. */
+    interface Reader<T> {
+        T read(InputStream in) throws IOException;
+    }
+
+    private InputFile() {}
+
+    /** Returns the result of the reader, or fails with a usage error if the file cannot be read. */
+    static <T> T read(String name, Reader<T> reader) {
+        try (InputStream in = name.equals("-") ? System.in : Files.newInputStream(Path.of(name))) {
+            return reader.read(in);
+        } catch (IOException e) {
+            String cause = e instanceof NoSuchFileException
+                    ? "no such file"
+                    : e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+            throw new CliException(CliExitCode.USAGE, "NO_FILE", "cannot read " + name + ": " + cause);
+        }
+    }
+}
