@@ -124,6 +124,7 @@ record ClientProtocolServers(
                 config.dns(),
                 config.self().http().orElse(config.self().grpc()).host(),
                 operations.discovery().catalog(),
+                cluster::members,
                 calls,
                 clock,
                 new Random(new SecureRandom().nextLong()),

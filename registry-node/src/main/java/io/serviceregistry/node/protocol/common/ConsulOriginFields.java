@@ -7,17 +7,21 @@ import io.serviceregistry.node.api.validation.InstanceSanitizer;
 import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The fields that other protocols read from the origin document of an instance that was registered through the Consul API.
  *
  * @param nodeAddress the address of the instance's Consul node; may be empty
+ * @param nodeMeta the metadata of the instance's Consul node
  * @param guest true if the registrant lacked the permission for the node's name
  * @param passing the registered Consul weight while all checks pass
  * @param warning the registered Consul weight while a check is in the warning state
  */
-public record ConsulOriginFields(String nodeAddress, boolean guest, int passing, int warning) {
+public record ConsulOriginFields(
+        String nodeAddress, Map<String, String> nodeMeta, boolean guest, int passing, int warning) {
 
     /** The origin protocol of instances that were registered through the Consul API. */
     public static final String PROTOCOL = "consul";
@@ -50,8 +54,13 @@ public record ConsulOriginFields(String nodeAddress, boolean guest, int passing,
         }
         try {
             JsonNode json = JSON.readTree(spec.origin().document());
+            Map<String, String> meta = new TreeMap<>();
+            json.at("/node/meta")
+                    .properties()
+                    .forEach(pair -> meta.put(pair.getKey(), pair.getValue().asText()));
             return Optional.of(new ConsulOriginFields(
                     json.at("/node/address").asText(),
+                    meta,
                     json.at("/node/guest").asBoolean(),
                     json.at("/service/passing").asInt(),
                     json.at("/service/warning").asInt()));

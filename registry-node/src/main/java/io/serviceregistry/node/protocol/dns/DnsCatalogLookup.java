@@ -5,6 +5,7 @@ import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.auth.RequestCredentials;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
@@ -14,9 +15,11 @@ import io.serviceregistry.node.protocol.dns.wire.DnsResponseCode;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Looks up the records of a DNS name in the catalog, subject to admission control. Records in the local view are returned immediately,
@@ -50,16 +53,23 @@ final class DnsCatalogLookup {
     private final RequiredPermission need;
     private final ServiceRecordCache services;
     private final ConsulNodeRecords nodes;
+    private final ConsulServerRecords servers;
     private final Executor thread;
     private int waiting;
 
-    DnsCatalogLookup(DnsConfig config, CatalogReadSource catalog, Executor thread, Executor background) {
+    DnsCatalogLookup(
+            DnsConfig config,
+            CatalogReadSource catalog,
+            Supplier<List<ClusterMember>> members,
+            Executor thread,
+            Executor background) {
         String namespace = config.protocol().namespace();
         this.catalog = catalog;
         // The letter case of the service is not known yet, so its own permission is checked in the view.
         this.need = RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace));
         this.services = new ServiceRecordCache(config);
         this.nodes = new ConsulNodeRecords(catalog, namespace, thread, background);
+        this.servers = new ConsulServerRecords(config, members);
         this.thread = thread;
     }
 
@@ -89,10 +99,11 @@ final class DnsCatalogLookup {
     private CompletableFuture<LookupResult> confirmAbsence(
             ApiCaller caller, ParsedDnsName subject, AuthorizedReadView localView) {
         waiting++;
-        return (isStale(localView)
+        // An unknown address never gets NXDOMAIN, so it needs only an index that has caught up with the local view.
+        return (isStale(localView) || subject.kind() == ParsedDnsName.Kind.REVERSE
                         ? CompletableFuture.completedFuture(localView)
                         : view(caller, ReadConsistencyParameters.LINEARIZABLE))
-                .thenCompose(from -> subject.kind() == ParsedDnsName.Kind.NODE
+                .thenCompose(from -> subject.needsNodeIndex()
                         ? nodes.catchUp(from).thenApply(done -> findIn(from, subject))
                         : CompletableFuture.completedFuture(findIn(from, subject)))
                 .thenApply(found -> found.stale() && found.code() == DnsResponseCode.NXDOMAIN
@@ -113,8 +124,9 @@ final class DnsCatalogLookup {
     private LookupResult findIn(AuthorizedReadView from, ParsedDnsName subject) {
         Optional<DnsRecordSet> records = switch (subject.kind()) {
             case APEX, BRANCH -> Optional.of(DnsRecordSet.NONE);
-            case SERVICE, TAG_AND_SERVICE -> services.find(from, subject);
-            case NODE -> nodes.find(from, subject.name());
+            case SERVICE, TAG_AND_SERVICE -> services.find(from, subject).or(() -> servers.find(from, subject));
+            case NODE -> servers.find(from, subject).or(() -> nodes.find(from, subject.name()));
+            case REVERSE -> servers.find(from, subject).or(() -> nodes.findName(from, subject.name()));
             case ADDRESS -> DnsHost.ofHex(subject.name()).map(DnsRecordSet::of);
             case NOTHING -> Optional.empty();
         };

@@ -13,6 +13,7 @@ import io.serviceregistry.node.protocol.dns.wire.DnsRecordType;
 import io.serviceregistry.node.protocol.dns.wire.DnsResponseCode;
 import io.serviceregistry.node.protocol.dns.wire.DnsResponseWriter;
 import io.serviceregistry.node.protocol.dns.wire.HostRecord;
+import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
 import io.serviceregistry.node.time.Clock;
 import java.net.InetAddress;
 import java.util.EnumMap;
@@ -96,7 +97,26 @@ final class DnsQueryHandler implements DnsMessageHandler {
                     .map(domain -> lookup.find(sender, domain.parse(query.name()))
                             .thenCompose(result -> resolveHosts(domain, result))
                             .exceptionally(this::fail))
-                    .orElseGet(this::forward);
+                    .orElseGet(this::respondOutsideDomains);
+        }
+
+        /** Responds to a PTR query for an address in the catalog. The node has no authority over other addresses, so it forwards those. */
+        private CompletableFuture<byte[]> respondOutsideDomains() {
+            Optional<ParsedDnsName> address =
+                    query.type() == DnsRecordType.PTR ? ParsedDnsName.ofReverse(query.name()) : Optional.empty();
+            if (address.isEmpty()) {
+                return forward();
+            }
+            return lookup.find(sender, address.get())
+                    .exceptionally(failure -> LookupResult.error(DnsResponseCode.SERVFAIL))
+                    .thenCompose(result -> zone.findPointer(result.records())
+                            .map(target -> {
+                                DnsResponseWriter writer = newWriter();
+                                writer.addPtr(target);
+                                return CompletableFuture.completedFuture(
+                                        finish(writer, result.code(), outcome(result, writer)));
+                            })
+                            .orElseGet(this::forward));
         }
 
         private CompletableFuture<byte[]> forward() {

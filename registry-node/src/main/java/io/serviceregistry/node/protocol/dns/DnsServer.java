@@ -14,6 +14,7 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.serviceregistry.node.api.view.CatalogReadSource;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
@@ -24,10 +25,12 @@ import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The DNS server, on one port for UDP and TCP. It has a single dedicated thread, so a query flood uses at most one processor. */
@@ -53,6 +56,7 @@ public final class DnsServer implements ProtocolServer {
             DnsConfig config,
             String ownHost,
             CatalogReadSource catalog,
+            Supplier<List<ClusterMember>> members,
             CallMetricsRecorder calls,
             Clock clock,
             Random random,
@@ -63,7 +67,7 @@ public final class DnsServer implements ProtocolServer {
         this.handlerFactory = loop -> new DnsQueryHandler(
                 config,
                 new DnsZone(config, ownHost, random),
-                new DnsCatalogLookup(config, catalog, loop, background),
+                new DnsCatalogLookup(config, catalog, members, loop, background),
                 config.recursion().recursors().isEmpty()
                         ? UpstreamResolver.NONE
                         : new RecursorClient(config.recursion().recursors(), loop, queryIds, RecursorClient.TIMEOUT),

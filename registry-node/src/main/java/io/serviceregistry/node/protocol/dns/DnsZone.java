@@ -20,6 +20,7 @@ import java.util.Random;
 /** Holds the domains of the DNS server, and selects the records of a name that go into a response. Confined to the DNS thread. */
 final class DnsZone {
     private final List<DnsDomain> domains;
+    private final DnsDomain firstDomain;
     private final DnsHost server;
     private final Random random;
     private final int ttlSeconds;
@@ -30,6 +31,7 @@ final class DnsZone {
                 .sorted(Comparator.comparingInt(String::length).reversed()) // longest first, as domains may be nested
                 .map(domain -> new DnsDomain(domain, config.datacenter()))
                 .toList();
+        this.firstDomain = new DnsDomain(config.domains().get(0), config.datacenter());
         this.server = DnsHost.of(ownHost).orElse(new DnsHost(DnsRecordType.CNAME, "invalid"));
         this.random = random;
         this.ttlSeconds = (int) config.ttl().toSeconds();
@@ -37,6 +39,11 @@ final class DnsZone {
 
     Optional<DnsDomain> findDomain(DnsName name) {
         return domains.stream().filter(domain -> name.isWithin(domain.apex())).findFirst();
+    }
+
+    /** Returns the target of the PTR record of a reverse name, in the first configured domain. */
+    Optional<DnsName> findPointer(DnsRecordSet records) {
+        return records.texts().stream().findFirst().flatMap(firstDomain::qualify);
     }
 
     /** Returns a sample of a name's addresses of one type, or else one CNAME: a name has addresses or one alias, never both. */
@@ -72,6 +79,8 @@ final class DnsZone {
                 || type == DnsRecordType.AAAA
                 || (type == DnsRecordType.CNAME && !records.hasAddress())) {
             hosts(records, type, writer.recordLimit()).forEach(writer::addHost);
+        } else if (type == DnsRecordType.TXT) {
+            records.texts().forEach(writer::addTxt);
         } else if (type == DnsRecordType.NS && query.name().equals(domain.apex())) {
             writer.addNs(server, domain);
         }

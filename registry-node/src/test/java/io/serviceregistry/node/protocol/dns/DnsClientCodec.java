@@ -133,6 +133,8 @@ final class DnsClientCodec {
             case 6 ->
                 "SOA %s %s %d %d %d %d %d"
                         .formatted(name(in), name(in), in.getInt(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
+            case 12 -> "PTR " + name(in);
+            case 16 -> "TXT" + strings(in, end);
             case 28 -> "AAAA " + address(in, 16);
             case 33 ->
                 "SRV %d %d %d %s".formatted((int) in.getChar(), (int) in.getChar(), (int) in.getChar(), name(in));
@@ -148,6 +150,12 @@ final class DnsClientCodec {
             return name(in.duplicate().position(((length & 0x3F) << 8) | (in.get() & 0xFF)));
         }
         return length == 0 ? "" : new String(readBytes(in, length), StandardCharsets.ISO_8859_1) + '.' + name(in);
+    }
+
+    private static String strings(ByteBuffer in, int end) {
+        return in.position() == end
+                ? ""
+                : ' ' + new String(readBytes(in, in.get() & 0xFF), StandardCharsets.UTF_8) + strings(in, end);
     }
 
     private static String address(ByteBuffer in, int length) {

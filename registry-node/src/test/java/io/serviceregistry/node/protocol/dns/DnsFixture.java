@@ -7,6 +7,7 @@ import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
 import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.config.NodeConfig;
+import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.config.value.NodeTlsMode;
 import io.serviceregistry.node.core.catalog.Endpoint;
@@ -49,6 +50,7 @@ final class DnsFixture implements CallMetricsRecorder {
     final DnsConfig config;
     final CatalogReadSource catalog;
     long ageMillis;
+    List<ClusterMember> members = List.of();
     InetAddress sender = InetAddress.getLoopbackAddress();
     UpstreamResolver upstream = UpstreamResolver.NONE;
     ReadBarrier barrier = budget -> CompletableFuture.completedFuture(catchUp());
@@ -75,7 +77,7 @@ final class DnsFixture implements CallMetricsRecorder {
         responder = new DnsQueryHandler(
                 config,
                 new DnsZone(config, "10.9.9.9", new Random(1)),
-                new DnsCatalogLookup(config, catalog, thread, thread),
+                new DnsCatalogLookup(config, catalog, () -> members, thread, thread),
                 query -> upstream.exchange(query),
                 this,
                 clock);

@@ -170,6 +170,7 @@ class DnsServerTest {
                 zone.config,
                 "n1",
                 zone.catalog,
+                List::of,
                 zone,
                 clock,
                 new Random(1),

@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.dns.wire;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName.Kind;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A domain that the DNS server is authoritative for, with the grammar of the names in it. */
 public final class DnsDomain {
@@ -26,6 +27,12 @@ public final class DnsDomain {
     /** Returns a name for a host. SRV and NS records must point to names, so an IP address gets a synthetic name that encodes it. */
     DnsName nameOf(DnsHost host) {
         return host.isAddress() ? addresses.child(host.text()) : DnsName.of(host.text());
+    }
+
+    /** Returns a name such as {@code h1.node} with the datacenter and this domain appended, or empty if the result is not valid. */
+    public Optional<DnsName> qualify(String relative) {
+        return Optional.of(DnsName.of(relative + '.' + datacenter + '.' + String.join(".", apex.labels())))
+                .filter(DnsName::isValid);
     }
 
     /** Parses a name in this domain into the service, node or address that it refers to. */

@@ -8,6 +8,8 @@ public enum DnsRecordType {
     NS(2),
     CNAME(5),
     SOA(6),
+    PTR(12),
+    TXT(16),
     AAAA(28),
     SRV(33),
     OPT(41),

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.protocol.dns.wire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.serviceregistry.node.config.section.DnsConfig;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -21,6 +23,11 @@ public final class DnsResponseWriter {
     public static final int MAX_RECORDS = MAX_BYTES / MIN_RECORD_BYTES + 1;
 
     public static final int TRUNCATED = 0x0200;
+
+    private static final int MAX_STRING_BYTES = 255;
+
+    /** Maximum length of the text of a TXT record, which leaves room for the length bytes and the rest of the message. */
+    private static final int MAX_TXT_BYTES = 64_000;
 
     private static final int OPT_BYTES = 11;
     private static final int MAX_POINTER = 0x3FFF;
@@ -121,6 +128,26 @@ public final class DnsResponseWriter {
         answers += add(DnsQuery.HEADER_BYTES, DnsRecordType.SRV, ttlSeconds(), () -> {
             out.putShort(PRIORITY).putShort((short) target.weight()).putShort((short) target.port());
             nameWithAddress(target.host(), domain);
+        });
+    }
+
+    public void addPtr(DnsName target) {
+        answers += add(DnsQuery.HEADER_BYTES, DnsRecordType.PTR, ttlSeconds(), () -> target.writeTo(out));
+    }
+
+    /** Adds a TXT record, unless the text is too long for any response. A long text is split into several strings. */
+    public void addTxt(String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        if (bytes.length > MAX_TXT_BYTES) {
+            return;
+        }
+        answers += add(DnsQuery.HEADER_BYTES, DnsRecordType.TXT, ttlSeconds(), () -> {
+            int start = 0;
+            do {
+                int length = Math.min(MAX_STRING_BYTES, bytes.length - start);
+                out.put((byte) length).put(bytes, start, length);
+                start += length;
+            } while (start < bytes.length);
         });
     }
 

@@ -1,5 +1,10 @@
 package io.serviceregistry.node.protocol.dns.wire;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * A queried DNS name, parsed into the service, node or address that it refers to.
  *
@@ -8,6 +13,9 @@ package io.serviceregistry.node.protocol.dns.wire;
  * @param remoteIfAbsent true if the name belongs to another datacenter unless it is found here
  */
 public record ParsedDnsName(Kind kind, String name, String tag, boolean remoteIfAbsent) {
+    private static final DnsName IPV4_DOMAIN = DnsName.of("in-addr.arpa");
+    private static final DnsName IPV6_DOMAIN = DnsName.of("ip6.arpa");
+
     public enum Kind {
         APEX,
         /** An empty non-terminal. NXDOMAIN would hide the names below it from a resolver that queries label by label (RFC 8020, 9156). */
@@ -18,6 +26,8 @@ public record ParsedDnsName(Kind kind, String name, String tag, boolean remoteIf
         TAG_AND_SERVICE,
         NODE,
         ADDRESS,
+        /** The name of an IP address below {@code arpa}. The parsed name is the address in hexadecimal digits. */
+        REVERSE,
         NOTHING
     }
 
@@ -29,9 +39,27 @@ public record ParsedDnsName(Kind kind, String name, String tag, boolean remoteIf
         this(kind, name, tag, false);
     }
 
+    /** Parses the reverse name of a whole IP address (RFC 1035, 3.5; RFC 3596, 2.5). Returns empty for any other name. */
+    public static Optional<ParsedDnsName> ofReverse(DnsName name) {
+        List<String> labels = new ArrayList<>(name.labels());
+        Collections.reverse(labels);
+        Optional<DnsHost> address = Optional.empty();
+        if (labels.size() == 6 && name.isWithin(IPV4_DOMAIN)) {
+            address = DnsHost.of(String.join(".", labels.subList(2, 6))).filter(host -> host.type() == DnsRecordType.A);
+        } else if (labels.size() == 34 && name.isWithin(IPV6_DOMAIN)) {
+            address = DnsHost.ofHex(String.join("", labels.subList(2, 34)));
+        }
+        return address.map(host -> new ParsedDnsName(Kind.REVERSE, host.text()));
+    }
+
+    /** Returns true if the result depends on the index of Consul nodes. */
+    public boolean needsNodeIndex() {
+        return kind == Kind.NODE || kind == Kind.REVERSE;
+    }
+
     /** Returns true if the existence of the name depends on the catalog. */
     public boolean dependsOnCatalog() {
-        return isService() || kind == Kind.NODE;
+        return isService() || needsNodeIndex();
     }
 
     public boolean isService() {
