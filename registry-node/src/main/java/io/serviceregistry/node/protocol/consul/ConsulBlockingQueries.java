@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
@@ -121,7 +121,8 @@ record ConsulBlockingQueries(
                 .readView()
                 .requireKnown(() -> result instanceof Map<?, ?> names
                         ? !Set.of(ConsulCatalogQueries.CONSUL_SERVICE).containsAll(names.keySet())
-                        : !(result instanceof NullNode) && !List.of().equals(result));
+                        : !(result instanceof JsonNode json && !json.hasNonNull("Node"))
+                                && !List.of().equals(result));
         return result;
     }
 

@@ -85,9 +85,7 @@ record ConsulCatalogHandler(
                 return remove(call, authorized.find(node, serviceId).stream());
             }
             if (!checkId.isEmpty()) {
-                return ConsulWriteRetrier.sequentially(
-                        authorized.findByCheck(node, checkId).stream(),
-                        listing -> services.removeCheck(call, authorized, listing, checkId));
+                return services.removeCheck(call, authorized, node, checkId);
             }
             Stream<ConsulInstance> listings = authorized.requireWritableNode(call, node);
             return nodes.remove(call, authorized, node, () -> remove(call, listings));

@@ -155,11 +155,11 @@ public record ConsulCatalogQueries(
     }
 
     CompletableFuture<HttpResponse> node(ConsulRequest call) {
-        return ofNode(call, services -> ConsulJsonBuilder.byField("ID", services));
+        return ofNode(call, NullNode.getInstance(), services -> ConsulJsonBuilder.byField("ID", services));
     }
 
     CompletableFuture<HttpResponse> nodeServices(ConsulRequest call) {
-        return ofNode(call, Stream::toList);
+        return ofNode(call, ConsulJsonBuilder.object().putNull("Node").putNull("Services"), Stream::toList);
     }
 
     /** Serves {@code catalog/connect} and {@code health/connect}, which find nothing, because Connect services cannot be registered. */
@@ -171,12 +171,13 @@ public record ConsulCatalogQueries(
                 permission(AccessVerb.DISCOVER, call));
     }
 
-    private CompletableFuture<HttpResponse> ofNode(ConsulRequest call, Function<Stream<ObjectNode>, Object> collect) {
+    private CompletableFuture<HttpResponse> ofNode(
+            ConsulRequest call, JsonNode ifAbsent, Function<Stream<ObjectNode>, Object> collect) {
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
         return list(call, new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name()), authorized -> {
             List<ConsulInstance> listings = onNode(authorized, call.name());
             if (listings.isEmpty()) {
-                return NullNode.getInstance();
+                return ifAbsent;
             }
             Stream<ObjectNode> services = listings.stream()
                     .filter(listing -> !listing.isNodeRecord())

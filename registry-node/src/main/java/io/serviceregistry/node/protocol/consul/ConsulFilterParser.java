@@ -1,9 +1,15 @@
 package io.serviceregistry.node.protocol.consul;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,18 +29,22 @@ final class ConsulFilterParser {
 
     // Regular expressions for the filter selectors that each response type supports.
     static final String NODE_SELECTORS = "ID|Node|Address|Datacenter|(Meta|TaggedAddresses)" + KEY;
-    static final String SERVICE_SELECTORS =
-            "ID|Service|Kind|Address|Port|Tags|EnableTagOverride|Weights\\.(Passing|Warning)|Meta" + KEY;
+    private static final String SERVICE_FIELDS =
+            "ID|Kind|Address|Port|Tags|EnableTagOverride|Weights\\.(Passing|Warning)"
+                    + "|Connect\\.Native|Proxy\\.(DestinationService(Name|ID)|LocalService(Address|Port))|(Meta|TaggedAddresses)"
+                    + KEY;
+    static final String SERVICE_SELECTORS = "Service|" + SERVICE_FIELDS;
     static final String CHECK_SELECTORS = "Node|CheckID|Name|Status|Notes|Output|Type|Service(ID|Name|Tags)";
     static final String CATALOG_SELECTORS =
-            "ID|Node|Address|Datacenter|Service(ID|Name|Kind|Address|Port|Tags)|(Node|Service)Meta" + KEY;
+            "ID|Node|Address|Datacenter|(NodeMeta|TaggedAddresses)" + KEY + "|Service(Name|" + SERVICE_FIELDS + ')';
     static final String HEALTH_SELECTORS =
             "Node\\.(" + NODE_SELECTORS + ")|Service\\.(" + SERVICE_SELECTORS + ")|Checks\\.(" + CHECK_SELECTORS + ')';
 
     /** Maximum number of tokens in a filter. Bounds the recursion depth and the evaluation cost per instance. */
     private static final int MAX_TOKENS = 256;
 
-    private static final Pattern TOKEN = Pattern.compile("\"[^\"\\\\]*+\"|`[^`]*+`|[=!]=|[\\w.-]++|\\S");
+    private static final Pattern TOKEN =
+            Pattern.compile("\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\"|`[^`]*+`|[=!]=|[\\w.-]++|\\S");
     private static final Pattern VALUE = Pattern.compile("(?s)[\"`](.*)[\"`]|([\\w.-]+)");
 
     private final List<String> tokens;
@@ -89,7 +99,8 @@ final class ConsulFilterParser {
         Predicate<JsonNode> test = valueFirst ? parseIn() : null;
         List<String> path = selector();
         Predicate<JsonNode> ofField = test == null ? comparison() : test;
-        return row -> select(row, path).anyMatch(ofField);
+        JsonNode absent = zeroValue(path);
+        return row -> select(row, path).anyMatch(field -> ofField.test(field.isMissingNode() ? absent : field));
     }
 
     private Predicate<JsonNode> parseIn() {
@@ -127,9 +138,28 @@ final class ConsulFilterParser {
 
     private String value() {
         Matcher value = VALUE.matcher(peek(0));
-        require(value.matches(), "a word, or a quoted string without backslashes");
+        require(value.matches(), "a word or a quoted string");
+        String text = value.group(value.group(1) == null ? 2 : 1);
+        if (peek(0).startsWith("\"") && text.contains("\\")) {
+            try {
+                text = ConsulResponses.tree(peek(0).getBytes(UTF_8)).asText();
+            } catch (UncheckedIOException e) {
+                require(false, "only the escape sequences of JSON, or a string in backticks");
+            }
+        }
         next++;
-        return value.group(value.group(1) == null ? 2 : 1);
+        return text;
+    }
+
+    /** Returns the value of a field that a response omits. Services never have Connect fields, which therefore have Go's zero values. */
+    private static JsonNode zeroValue(List<String> path) {
+        String selector = String.join(".", path);
+        if (selector.matches("(Service\\.?)?Connect\\.Native")) {
+            return BooleanNode.FALSE;
+        }
+        return selector.matches("(Service\\.?)?Proxy\\.LocalServicePort")
+                ? IntNode.valueOf(0)
+                : MissingNode.getInstance();
     }
 
     private static Stream<JsonNode> select(JsonNode json, List<String> path) {

@@ -1,5 +1,7 @@
 package io.serviceregistry.node.protocol.consul;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
@@ -93,16 +95,10 @@ public record ConsulRegistrationHandler(
         });
     }
 
+    /** Serves {@code agent/check/deregister}. As in Consul, it succeeds if the check does not exist. */
     CompletableFuture<Void> deregisterCheck(ConsulRequest call) {
         return retrier.write(
-                call,
-                authorized -> removeCheck(
-                        call,
-                        authorized,
-                        authorized
-                                .findByCheck(call.node().name(), call.name())
-                                .orElseThrow(() -> ConsulApiException.unknown("check", call.name())),
-                        call.name()));
+                call, authorized -> removeCheck(call, authorized, call.node().name(), call.name()));
     }
 
     static ConsulInstance requireService(AuthorizedConsulCatalog authorized, String node, String id) {
@@ -194,9 +190,14 @@ public record ConsulRegistrationHandler(
         return put(call, authorized, current.with(checks).mergeChecks(current.checks(), check -> true));
     }
 
-    /** Removes a check from a service or a node record. */
+    /** Removes a check from a service or a node, if it exists. */
     CompletableFuture<?> removeCheck(
-            ConsulRequest call, AuthorizedConsulCatalog authorized, ConsulInstance listing, String checkId) {
+            ConsulRequest call, AuthorizedConsulCatalog authorized, String node, String checkId) {
+        ConsulInstance listing = authorized.findByCheck(node, checkId).orElse(null);
+        if (listing == null) {
+            authorized.requireNoReadOnlyCheck(node, checkId);
+            return completedFuture(true);
+        }
         ConsulRegistration current = ConsulRegistration.of(listing);
         ConsulRegistration remaining = current.with(current.checks().stream()
                 .filter(check -> !check.label().id().equals(checkId))

@@ -99,12 +99,12 @@ public final class ConsulResponses {
         };
     }
 
-    /** Parses JSON that {@link #bytes} produced. */
+    /** Parses JSON, or throws {@link UncheckedIOException} if it is malformed. */
     static JsonNode tree(byte[] json) {
         try {
             return JSON.readTree(json);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // unreachable: this class wrote the JSON
+            throw new UncheckedIOException(e);
         }
     }
 

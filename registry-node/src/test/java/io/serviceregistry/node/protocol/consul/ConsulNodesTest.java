@@ -82,6 +82,10 @@ class ConsulNodesTest {
                 .isTrue();
 
         agent.put(register("10.0.0.2", "'Service':'db'"), OWNER);
+        agent.put("/_node/h1/v1/agent/service/register {'Name':'alpha-z','Check':{'TTL':'1h'}}", ALPHA);
+        for (String path : List.of("service/deregister/alpha-z", "check/deregister/service:alpha-z")) {
+            assertThat(agent.send("PUT /_node/h1/v1/agent/" + path, OWNER)).startsWith("403");
+        }
         agent.put("catalog/deregister {'Node':'h1'}", OWNER);
         assertThat(agent.instances("db")).isEmpty();
     }
@@ -137,7 +141,7 @@ class ConsulNodesTest {
         assertThat(status("web")).as("only a heartbeat revives the node").isEqualTo(EffectiveStatus.DOWN);
         agent.put(HEARTBEAT, H1);
         assertThat(agent.findValues("CheckID", "health/service/web?passing&node-meta=rack:r1"))
-                .containsExactly("serfHealth", "disk");
+                .containsExactly("disk", "serfHealth");
         assertThat(status("web")).isEqualTo(EffectiveStatus.UP);
 
         agent.put("agent/leave", H1);

@@ -47,6 +47,9 @@ class ConsulParsersFuzzTest {
                 "Service.Meta[\"x.y\"] == 1",
                 "Node.Meta.x != 1",
                 "Node.Meta is empty",
+                "\"a\\u0020b\" in Service.Tags",
+                "Service.Connect.Native == false",
+                "Service.TaggedAddresses.wan.Port != 1",
                 "Service.Tags is not empty",
                 "Checks.Status==critical",
                 "Service.Port == 1 or Service.Port == 2 and Service.Port == 3");

@@ -312,7 +312,7 @@ class ConsulWritesTest {
                 agent.node.applyAsOperator(new DeregisterInstance(key, 0));
             }
         };
-        assertThat(agent.send("PUT agent/check/deregister/service:web")).startsWith("404");
+        agent.put("agent/check/deregister/service:web");
         assertThat(agent.instances("web")).isEmpty();
     }
 
@@ -429,7 +429,8 @@ class ConsulWritesTest {
         PUT agent/service/deregister/x                        | 200
         PUT agent/service/maintenance/x?enable=1 | 404 Unknown service ID 'x'. Ensure that the service ID is passed, not the service name.
         PUT agent/service/deregister/                         | 400 Missing name
-        PUT agent/check/deregister/x                          | 404 Unknown check ID
+        PUT agent/check/deregister/x                          | 200
+        PUT agent/check/pass/x                                | 404 Unknown check ID
         PUT agent/check/update/x {'Status':'fine'}            | 400 Invalid check status
         PUT agent/service/maintenance/x                       | 400 Missing value for enable
         PUT agent/heartbeat {'TTL':'10ms'}                    | 400 Invalid TTL

@@ -119,6 +119,15 @@ public record AuthorizedConsulCatalog(ConsulCatalog catalog, AuthorizedReadView 
                 .findFirst();
     }
 
+    /** Throws if a node has a check with this id that the caller may see, but may not change. */
+    public void requireNoReadOnlyCheck(String node, String checkId) {
+        if (catalog.withCheck(node, checkId)
+                .anyMatch(owner -> may(AccessVerb.DISCOVER, owner) && !may(AccessVerb.REGISTER, owner))) {
+            throw new ConsulApiException(
+                    403, "Permission denied: the caller may not register the service or node that has this check");
+        }
+    }
+
     /**
      * Returns the instances registered on a node through the Consul API, or throws if the caller may not write all of them. For a caller
      * with the permission for the node, instances of other callers without that permission are skipped.

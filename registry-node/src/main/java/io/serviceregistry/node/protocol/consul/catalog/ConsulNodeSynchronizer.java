@@ -45,7 +45,7 @@ public final class ConsulNodeSynchronizer {
     /** The pause after a round that failed. */
     private static final long RETRY_DELAY_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** Maximum number of concurrent writes of one round, which must leave room in the write queue. */
+    /** Maximum number of concurrent writes, which must leave room in the write queue. */
     private static final int MAX_CONCURRENT_WRITES = 256;
 
     private final ConsulCatalogCache catalogs;
@@ -90,7 +90,7 @@ public final class ConsulNodeSynchronizer {
                 && (consensus.isLeaderReady() || nowNanos - lastSyncedNanos >= FOLLOWER_DELAY_NANOS)
                 && nowNanos - retryAtNanos >= 0
                 && running.compareAndSet(false, true)) {
-            var unused = read().thenCompose(this::syncSome).whenComplete((done, failure) -> {
+            var unused = syncAll().whenComplete((done, failure) -> {
                 boolean failed = failure != null && !ConditionalWrites.isConflict(failure);
                 retryAtNanos = clock.monotonicNanos() + (failed ? RETRY_DELAY_NANOS : 0);
                 running.set(false);
@@ -102,7 +102,12 @@ public final class ConsulNodeSynchronizer {
         return catalogs.readForWrite(CALLER).thenApply(AuthorizedConsulCatalog::catalog);
     }
 
-    private CompletableFuture<Void> syncSome(ConsulCatalog catalog) {
+    private CompletableFuture<Void> syncAll() {
+        return read().thenCompose(this::syncAll);
+    }
+
+    /** Updates a batch of services, and continues with a new read if the batch was full. */
+    private CompletableFuture<Void> syncAll(ConsulCatalog catalog) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
         int inFlight = 0;
         for (Iterator<InstanceKey> keys = catalog.unsynced().iterator();
@@ -111,7 +116,8 @@ public final class ConsulNodeSynchronizer {
             writes.add(write);
             inFlight += write.isDone() ? 0 : 1;
         }
-        return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> batch = CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
+        return inFlight < MAX_CONCURRENT_WRITES ? batch : batch.thenCompose(done -> syncAll());
     }
 
     private CompletableFuture<?> sync(ConsulCatalog catalog, InstanceKey key) {

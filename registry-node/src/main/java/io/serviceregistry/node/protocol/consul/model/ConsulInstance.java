@@ -155,11 +155,20 @@ public record ConsulInstance(
     /** Returns the checks of the node and then those of the service. Their worst status matches the status in the other protocols. */
     public List<CheckState> checks() {
         List<CheckState> checks = new ArrayList<>(storedNode == null ? List.of() : storedNode.checks());
-        if (isNodeRecord()) {
-            return checks;
+        if (!isNodeRecord()) {
+            addDerivedNodeChecks(checks);
         }
+        checks.sort(Comparator.comparing(check -> check.label().id()));
+        if (!isNodeRecord()) {
+            checks.addAll(serviceChecks());
+        }
+        return checks;
+    }
+
+    /** Adds the node checks that follow from this service, unless the stored node has them. */
+    private void addDerivedNodeChecks(List<CheckState> checks) {
         if (!document.copied() && !document.node().external() && !hasCheck(checks, StoredConsulNode.SERF_HEALTH)) {
-            checks.add(0, StoredConsulNode.ALIVE);
+            checks.add(StoredConsulNode.ALIVE);
         }
         String reason = maintenance().ofNode();
         if (!reason.isEmpty() && !hasCheck(checks, NODE_MAINTENANCE)) {
@@ -170,8 +179,6 @@ public record ConsulInstance(
                             ? maintenanceCheck(NODE_MAINTENANCE + ':' + id(), "Node Maintenance Mode", reason, false)
                             : nodeMaintenanceCheck(reason));
         }
-        checks.addAll(serviceChecks());
-        return checks;
     }
 
     /** Returns the checks of the service. An instance of another protocol has at least one, without which fabio would not route to it. */
