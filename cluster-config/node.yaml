@@ -254,8 +254,8 @@ consul:
   # The URL of a Consul agent to synchronize the catalog with, the same on every node: http://:TOKEN@consul-1:8500.
   # The token needs write access to all services and nodes. Any client that may register in Consul can then register
   # here. In Consul, copied instances belong to nodes named registry-*.
-  # Requests for KV, sessions and events are forwarded with this token, so limit it to the keys that callers may use
-  # (see docs/guides/migrate.md).
+  # Unless kv.enabled is set, requests for KV, sessions and events are forwarded with this token, so limit it to the
+  # keys that callers may use (see docs/guides/migrate.md).
   # Copied instances remain if the bridge is removed. PUT /v1/catalog/deregister deletes them on either side.
   bridge: ""
   # The datacenter name in responses and in DNS names.

@@ -8,6 +8,7 @@ import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.WritePriority;
 import io.serviceregistry.node.replication.write.CommandSubmitter;
@@ -29,6 +30,7 @@ public final class RecordingWrites implements CommandSubmitter, LeaseRenewalSubm
     private final ViewPublisher views = new ViewPublisher(view(), Runnable::run);
     private volatile Consumer<ChangeSet> onChange = changes -> {};
     private volatile Consumer<CatalogView> onReplacement = view -> {};
+    private final TopicWaiters waiters = new TopicWaiters(Runnable::run);
     private @Nullable RuntimeException failure;
 
     @Override
@@ -41,6 +43,7 @@ public final class RecordingWrites implements CommandSubmitter, LeaseRenewalSubm
         RegistryState.ApplyResult applied = registry.apply(registry.nextHeader(registry.timeMillis()), List.of(command))
                 .get(0);
         views.publish(view());
+        waiters.publish(applied.topics());
         if (applied.changes() != null) {
             onChange.accept(applied.changes());
         }
@@ -86,6 +89,11 @@ public final class RecordingWrites implements CommandSubmitter, LeaseRenewalSubm
     /** Returns the most recently submitted command. */
     public Command lastCommand() {
         return last().command().command();
+    }
+
+    /** Returns the requests that wait for a change of a lock, session or key. Submitted commands wake them. */
+    public TopicWaiters waiters() {
+        return waiters;
     }
 
     public ViewPublisher views() {

@@ -162,7 +162,7 @@ class RoutePermissionsClusterTest {
             for (String[] row : rows) {
                 tryAllCallers(http, row);
             }
-            ConsulPermissionTable.verifyAllOperations((token, method, path, body) -> {
+            ConsulPermissionTable.verifyAllOperations(true, (token, method, path, body) -> {
                 HttpResponse<String> response = http.withToken(token).send(method, "n1", "/_node/host" + path, body);
                 return response.statusCode() + " " + response.body();
             });

@@ -188,6 +188,11 @@ public final class LockOperations {
                 caller, RequiredPermission.of(AccessVerb.LOCK, AccessScope.anyServiceIn(namespace)), read, wait);
     }
 
+    /** Returns true if a session exists in this node's state, which may be stale. For internal callers: checks no permission. */
+    public boolean isOpenLocally(long sessionId) {
+        return reads.localView().locks().sessions().containsKey(sessionId);
+    }
+
     /** Returns true if the caller of a view may use the lock or session with the given name. */
     public static boolean mayUse(AuthorizedReadView from, QualifiedName name) {
         return from.permissions().allows(RequiredPermission.onName(AccessVerb.LOCK, name));

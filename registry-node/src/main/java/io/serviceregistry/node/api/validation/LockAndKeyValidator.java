@@ -15,7 +15,7 @@ public final class LockAndKeyValidator {
     public static final int MAX_TRANSACTION_BYTES = 512 << 10;
 
     private static final int MAX_LOCK_VALUE_BYTES = 512;
-    private static final int MAX_ATTRIBUTES_BYTES = 2_048;
+    public static final int MAX_ATTRIBUTES_BYTES = 2_048;
 
     /** Consul's maximum lock delay. */
     private static final long MAX_LOCK_DELAY_MILLIS = 60_000;

@@ -17,6 +17,7 @@ import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.util.Comparator;
@@ -66,7 +67,7 @@ record ConsulAgentQueries(
         }
         CompletableFuture<Void> timer = new CompletableFuture<>();
         CompletableFuture<Void> timeout =
-                call.awaitWithTimeout(ConsulBlockingQueries.waitMillis(call.parameter("wait")), timer);
+                call.awaitWithTimeout(ConsulReadOptions.waitMillis(call.parameter("wait")), timer);
         AtomicReference<CompletableFuture<Void>> waiting = new AtomicReference<>(timer);
         var unused = timeout.whenComplete(
                 (done, failure) -> Objects.requireNonNull(waiting.get()).complete(null));

@@ -6,12 +6,14 @@ import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.config.section.ConsulConfig;
 import io.serviceregistry.node.core.catalog.CheckStatus;
+import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogUpdater;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeSynchronizer;
+import io.serviceregistry.node.protocol.consul.kv.ConsulKvStore;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.time.Clock;
@@ -19,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -62,6 +66,7 @@ public final class ConsulApiServer implements ProtocolServer {
     private final BlockingQueryWaiters waiters;
     private final ConsulNodeSynchronizer synchronizer;
     private final DeferredCheckOutputs outputs = new DeferredCheckOutputs();
+    private final Optional<ConsulKvStore> store;
     private final ConsulRoutes routes;
 
     /** Creates the server without starting it. */
@@ -74,6 +79,7 @@ public final class ConsulApiServer implements ProtocolServer {
         this.waiters = new BlockingQueryWaiters(maxWaiting);
         this.synchronizer =
                 new ConsulNodeSynchronizer(catalogs, node.operations().registrations(), node.consensus(), node.clock());
+        this.store = node.operations().keys().isEnabled() ? Optional.of(newStore()) : Optional.empty();
         // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
         // of their paths.
         this.routes =
@@ -95,7 +101,10 @@ public final class ConsulApiServer implements ProtocolServer {
                 node.consensus(),
                 index,
                 node.clock());
-        catalogs.start(updater::onChange);
+        catalogs.start(() -> {
+            updater.onChange();
+            store.ifPresent(ConsulKvStore::onCatalogChange);
+        });
     }
 
     @Override
@@ -117,7 +126,7 @@ public final class ConsulApiServer implements ProtocolServer {
         ConsulNodeHandler nodes = new ConsulNodeHandler(retrier, registrations, synchronizer);
         ConsulRegistrationHandler services = new ConsulRegistrationHandler(
                 retrier, registrations, nodes, config, new RateLimitedLog(LOG::warn, node.clock()));
-        ConsulCatalogHandler catalog = new ConsulCatalogHandler(retrier, services, nodes, config.datacenter());
+        ConsulCatalogHandler catalog = new ConsulCatalogHandler(retrier, services, nodes, config.datacenter(), store);
         ConsulHeartbeatHandler heartbeats = new ConsulHeartbeatHandler(retrier, registrations, nodes, outputs);
         ConsulMaintenanceHandler maintenance = new ConsulMaintenanceHandler(
                 retrier, registrations, node.operations().administration(), nodes);
@@ -190,6 +199,9 @@ public final class ConsulApiServer implements ProtocolServer {
     }
 
     private ConsulKvApi kv(ConsulBlockingQueries queries) {
+        if (store.isPresent()) {
+            return ConsulKvApi.of(store.get());
+        }
         if (config.bridge().isEmpty()) {
             return new EmptyKvApi(catalogs, queries, new RateLimitedLog(LOG::warn, node.clock()));
         }
@@ -199,7 +211,20 @@ public final class ConsulApiServer implements ProtocolServer {
                 node.operations().registrations());
     }
 
+    private ConsulKvStore newStore() {
+        ConsulKvStore.Threads storeThreads = new ConsulKvStore.Threads(
+                responseExecutor("consul-keys", TopicWaiters.MAX_WAITERS),
+                responseExecutor("consul-key-lists", TopicWaiters.MAX_WAITERS),
+                scheduler("consul-sessions"));
+        return new ConsulKvStore(
+                node.operations(), catalogs, node.consensus(), storeThreads, node.clock(), node.random());
+    }
+
     private ConsulResponses newResponseThread(String name, int maxWaiting) {
+        return new ConsulResponses(responseExecutor(name, maxWaiting));
+    }
+
+    private Executor responseExecutor(String name, int maxWaiting) {
         ExecutorService thread = new ThreadPoolExecutor(
                 1,
                 1,
@@ -208,7 +233,7 @@ public final class ConsulApiServer implements ProtocolServer {
                 new LinkedBlockingQueue<>(maxWaiting + MAX_QUEUED_RESPONSES),
                 node.threads().apply(name));
         threads.add(thread);
-        return new ConsulResponses(thread);
+        return thread;
     }
 
     /** Creates a single-threaded scheduler. Its queue is bounded only by the number of requests in progress. */

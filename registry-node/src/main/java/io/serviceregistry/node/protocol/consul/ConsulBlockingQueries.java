@@ -13,19 +13,16 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
-import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
-import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
-import io.serviceregistry.node.protocol.consul.model.GoDurationParser;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.SharedResponseCache;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -49,12 +46,6 @@ record ConsulBlockingQueries(
         BooleanSupplier hasLeader,
         ConsulServers servers,
         RandomGenerator random) {
-    private static final long DEFAULT_WAIT_MILLIS = 300_000;
-    private static final long MAX_WAIT_MILLIS = 600_000;
-
-    /** Up to 1/16 of the wait time is added as jitter, which clients allow for. It spreads out queries that started together. */
-    private static final int JITTER_DIVISOR = 16;
-
     private static final Duration NAMES_READ_TIMEOUT = Duration.ofSeconds(1);
     private static final List<String> FILTER_PARAMETERS = List.of("tag", "passing", "node-meta", "filter");
 
@@ -129,11 +120,8 @@ record ConsulBlockingQueries(
     /** Returns the catalog from which to respond. If the request has an {@code index}, first waits for a change or the timeout. */
     CompletableFuture<AuthorizedConsulCatalog> await(
             ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
-        if (call.has("stale") && call.has("consistent")) {
-            throw ConsulApiException.invalid("Cannot specify ?stale with ?consistent, conflicting semantics.");
-        }
-        long requestedIndex = index(call.parameter("index"));
-        long waitMillis = waitMillis(call.parameter("wait"));
+        ConsulReadOptions options = ConsulReadOptions.of(call);
+        long requestedIndex = options.index();
         return read(call, topic, needs)
                 .thenCompose(authorized ->
                         BlockingQueryTopic.fromHeader(requestedIndex, authorized) > topic.index(authorized.catalog())
@@ -148,7 +136,7 @@ record ConsulBlockingQueries(
                         return completedFuture(authorized);
                     }
                     return call.awaitWithTimeout(
-                                    waitMillis + random.nextLong(waitMillis / JITTER_DIVISOR + 1),
+                                    options.jitteredWaitMillis(random),
                                     waiters.add(call.caller().address(), topic, index, catalogs::findCurrent))
                             .thenCompose(woken -> read(call, topic, needs));
                 });
@@ -160,29 +148,15 @@ record ConsulBlockingQueries(
             BlockingQueryTopic topic,
             AuthorizedConsulCatalog authorized,
             long index) {
-        String confirmed = call.has("consistent") ? "consistent" : "leader";
-        ResponseHeadersBuilder headers = ResponseHeaders.builder(status)
-                .addLong(
-                        "X-Consul-Index",
-                        authorized.readView().permissions().allows(RequiredPermission.ANY_GRANT)
-                                ? BlockingQueryTopic.toHeader(index, authorized)
-                                : 1)
-                .add("X-Consul-KnownLeader", Boolean.toString(hasLeader.getAsBoolean()))
-                .addLong(
-                        "X-Consul-LastContact",
-                        authorized.readView().ageMillis().orElse(0))
-                .add(
-                        "X-Consul-Effective-Consistency",
-                        authorized.readView().ageMillis().isPresent() ? "stale" : confirmed);
+        long shown = authorized.readView().permissions().allows(RequiredPermission.ANY_GRANT)
+                ? BlockingQueryTopic.toHeader(index, authorized)
+                : 1;
+        ResponseHeadersBuilder headers =
+                ConsulReadOptions.headers(status, call, authorized.readView(), shown, hasLeader.getAsBoolean());
         if (topic.kind() != BlockingQueryTopic.Kind.SERVICE && !authorized.mayDiscoverAll()) {
             headers.add("X-Consul-Results-Filtered-By-ACLs", "true");
         }
-        return call.has("cached") ? headers.add("X-Cache", "MISS") : headers;
-    }
-
-    static long waitMillis(String text) {
-        long millis = text.isEmpty() ? 0 : GoDurationParser.millis("wait time", text);
-        return millis == 0 ? DEFAULT_WAIT_MILLIS : Math.min(MAX_WAIT_MILLIS, millis);
+        return headers;
     }
 
     private ResponseHeaders jsonHeaders(
@@ -214,16 +188,6 @@ record ConsulBlockingQueries(
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
                         ? failedFuture(failure)
                         : catalogs.read(caller, ReadConsistencyParameters.LOCAL, needs));
-    }
-
-    private static long index(String text) {
-        if (!text.matches("[0-9]{0,20}")) {
-            throw ConsulApiException.invalid("Invalid index: " + MessageEscaper.quote(text)
-                    + " (expected: the X-Consul-Index of an earlier response)");
-        }
-        return new BigInteger('0' + text)
-                .min(BigInteger.valueOf(Long.MAX_VALUE))
-                .longValue();
     }
 
     /** Returns the key under which a response is shared. It is encoded as JSON, so that its parts cannot be confused. */

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
+import io.serviceregistry.node.protocol.consul.kv.ConsulKvStore;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -24,7 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@code catalog/register} and {@code catalog/deregister}, which change a node, one of its services, and checks of both. */
 record ConsulCatalogHandler(
-        ConsulWriteRetrier retrier, ConsulRegistrationHandler services, ConsulNodeHandler nodes, String datacenter) {
+        ConsulWriteRetrier retrier,
+        ConsulRegistrationHandler services,
+        ConsulNodeHandler nodes,
+        String datacenter,
+        Optional<ConsulKvStore> store) {
 
     private static final String NODE_CHECKS = "";
 
@@ -88,7 +94,9 @@ record ConsulCatalogHandler(
                 return services.removeCheck(call, authorized, node, checkId);
             }
             Stream<ConsulInstance> listings = authorized.requireWritableNode(call, node);
-            return nodes.remove(call, authorized, node, () -> remove(call, listings));
+            return nodes.remove(call, authorized, node, () -> remove(call, listings))
+                    .thenCompose(removed -> store.map(sessions -> sessions.onNodeDeregistered(call.caller(), node))
+                            .orElse(completedFuture(null)));
         });
     }
 

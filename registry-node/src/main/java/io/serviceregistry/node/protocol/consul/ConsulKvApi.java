@@ -2,12 +2,28 @@ package io.serviceregistry.node.protocol.consul;
 
 import com.linecorp.armeria.common.HttpResponse;
 import io.serviceregistry.node.protocol.consul.ConsulOperation.Methods;
+import io.serviceregistry.node.protocol.consul.kv.ConsulKvStore;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Consul's endpoints for the KV store, transactions, sessions and events. The registry itself stores none of this data. */
+/** Consul's endpoints for the KV store, transactions, sessions and events. */
 interface ConsulKvApi {
+    /** Returns the endpoints on the registry's own keys and sessions. */
+    static ConsulKvApi of(ConsulKvStore store) {
+        return new ConsulKvApi() {
+            @Override
+            public CompletableFuture<HttpResponse> read(ConsulRequest call) {
+                return store.serve(call);
+            }
+
+            @Override
+            public CompletableFuture<HttpResponse> write(ConsulRequest call) {
+                return store.serve(call);
+            }
+        };
+    }
+
     CompletableFuture<HttpResponse> read(ConsulRequest call);
 
     CompletableFuture<HttpResponse> write(ConsulRequest call);

@@ -102,8 +102,11 @@ record ConsulRoutes(List<ConsulOperation> operations, String datacenter) impleme
             context.setAdditionalResponseHeader("allow", operation.method().name());
             throw new ConsulApiException(405, "method " + request.method() + " not allowed");
         }
-        String name = RawRequestPath.decodeSegment(
-                path.substring(Math.min(path.length(), operation.path().length())));
+        String encodedName =
+                path.substring(Math.min(path.length(), operation.path().length()));
+        String name = operation.path().equals("kv/")
+                ? RawRequestPath.decodeKey(encodedName)
+                : RawRequestPath.decodeSegment(encodedName);
         if (operation.hasNameParameter() && name.isEmpty() && !operation.path().equals("kv/")) {
             throw ConsulApiException.invalid("Missing name or ID (expected: " + operation + ')');
         }

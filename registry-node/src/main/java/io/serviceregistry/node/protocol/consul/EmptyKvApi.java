@@ -15,7 +15,7 @@ import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Serves Consul's KV, session and event endpoints if no bridge is configured: reads find nothing, and writes are rejected. Logs a warning,
+ * Serves Consul's KV, session and event endpoints if neither the store nor a bridge is enabled: reads find nothing, and writes are rejected. Logs a warning,
  * because an application that kept its configuration in Consul would otherwise start with its defaults unnoticed.
  */
 record EmptyKvApi(ConsulCatalogCache catalogs, ConsulBlockingQueries queries, RateLimitedLog log)
@@ -52,13 +52,13 @@ record EmptyKvApi(ConsulCatalogCache catalogs, ConsulBlockingQueries queries, Ra
                     warn(call, "was rejected");
                     throw ConsulApiException.invalid(
                             MessageEscaper.quote("/v1/" + call.route() + call.name())
-                                    + " is not supported: this registry has no KV store, sessions or events without consul.bridge");
+                                    + " is not supported: this registry has no KV store, sessions or events without kv.enabled or consul.bridge");
                 });
     }
 
     private void warn(ConsulRequest call, String outcome) {
         log.warn(("%s %s from %s %s: this registry has no KV store, sessions or events."
-                        + " Set consul.bridge to forward such requests to Consul, or move the data elsewhere")
+                        + " Set kv.enabled to store them here, or consul.bridge to forward such requests to Consul")
                 .formatted(
                         call.request().method(),
                         MessageEscaper.quote("/v1/" + call.route() + call.name()),

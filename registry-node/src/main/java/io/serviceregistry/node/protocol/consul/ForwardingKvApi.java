@@ -17,6 +17,7 @@ import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
+import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.RawRequestPath;
 import io.serviceregistry.node.protocol.http.json.JsonRequestParser;
@@ -76,7 +77,7 @@ final class ForwardingKvApi implements ConsulKvApi {
                     .thenCompose(allowed -> send(call, target, new byte[0]))
                     .thenApply(AggregatedHttpResponse::toHttpResponse);
         }
-        long waitMillis = ConsulBlockingQueries.waitMillis(call.parameter("wait"));
+        long waitMillis = ConsulReadOptions.waitMillis(call.parameter("wait"));
         // Consul adds up to 1/16 of the wait time as jitter.
         Duration timeout = ExternalHttpClient.TIMEOUT.plusMillis(waitMillis + waitMillis / 16);
         return authorizeRead(call)

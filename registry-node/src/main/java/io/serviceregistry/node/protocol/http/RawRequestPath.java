@@ -62,6 +62,15 @@ public final class RawRequestPath {
                 .strip();
     }
 
+    /** Decodes a Consul KV key, whose leading and trailing spaces are significant. Its UTF-8 bytes need not be percent-encoded. */
+    public static String decodeKey(String encoded) {
+        // Netty has decoded each byte as one character, which ISO-8859-1 reverses.
+        return new String(
+                URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.ISO_8859_1)
+                        .getBytes(StandardCharsets.ISO_8859_1),
+                StandardCharsets.UTF_8);
+    }
+
     private static int pathEnd(String pathAndQuery) {
         int query = pathAndQuery.indexOf('?');
         return query < 0 ? pathAndQuery.length() : query;

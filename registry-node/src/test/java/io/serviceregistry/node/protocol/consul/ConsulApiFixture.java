@@ -41,7 +41,7 @@ public final class ConsulApiFixture implements AutoCloseable {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    public final GrpcApiFixture node = GrpcApiFixture.open();
+    public final GrpcApiFixture node;
     public final ConsulApiServer api;
     public final HttpServerFixture http;
 
@@ -50,6 +50,12 @@ public final class ConsulApiFixture implements AutoCloseable {
     }
 
     ConsulApiFixture(Optional<ServerUrl> bridge) throws Exception {
+        this(bridge, false);
+    }
+
+    /** Creates an API that serves the registry's own keys and sessions if {@code kvEnabled} is true. */
+    ConsulApiFixture(Optional<ServerUrl> bridge, boolean kvEnabled) throws Exception {
+        node = GrpcApiFixture.open(kvEnabled);
         api = new ConsulApiServer(
                 new ConsulConfig(
                         new CompatApiConfig("consul", true, 0, "default"), bridge, "dc1", ConsulConfig.DEFAULT_VERSION),

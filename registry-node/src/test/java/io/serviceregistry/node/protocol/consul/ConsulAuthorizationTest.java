@@ -42,6 +42,7 @@ class ConsulAuthorizationTest {
                 .allSatisfy(operation ->
                         assertThat(ConsulPermissionTable.TABLE).contains(operation.method() + " " + operation.path()));
         ConsulPermissionTable.verifyAllOperations(
+                false,
                 (token, method, path, body) -> agent.send(method + ' ' + path + ' ' + body, "X-Consul-Token", token));
     }
 

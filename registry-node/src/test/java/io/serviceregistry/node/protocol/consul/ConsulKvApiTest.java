@@ -57,7 +57,7 @@ class ConsulKvApiTest {
                     .filteredOn(line -> line.contains("config/app/"))
                     .singleElement()
                     .asString()
-                    .contains("from 127.0.0.1", "consul.bridge");
+                    .contains("from 127.0.0.1", "kv.enabled", "consul.bridge");
         }
     }
 

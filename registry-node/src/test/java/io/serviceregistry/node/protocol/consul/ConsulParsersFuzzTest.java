@@ -10,7 +10,9 @@ import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulProbeDefinition;
+import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
+import io.serviceregistry.node.protocol.consul.model.GoRegex;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.util.List;
 import java.util.Map;
@@ -74,9 +76,31 @@ class ConsulParsersFuzzTest {
     }
 
     @Test
+    void aRegularExpressionMatchesAsInGoOrGivesUp() {
+        List<String> matching =
+                List.of("", "b-1", "^web-\\d{2}$", "(?i)WEB", "^(?P<n>db|web)-[0-9[&]+?\\b", "x|.*2\\z", "[^]a]");
+        matching.forEach(
+                regex -> assertThat(GoRegex.compile("regex", regex)).as(regex).accepts("web-12"));
+        for (String regex : List.of(
+                "^eb",
+                "1$",
+                "2.",
+                "2\\s",
+                "(|)".repeat(160) + "x",
+                "^?".repeat(250) + "x",
+                "(((^){999}){999}){999}x")) {
+            assertThat(GoRegex.compile("regex", regex)).as(regex).rejects("web-12", "");
+        }
+        assertThat(GoRegex.compile("regex", "((a*)*)*b")).rejects("a".repeat(100));
+        ParserFuzzer.text(ConsulParsersFuzzTest.class, String.join("|", matching), ConsulApiException.class, text -> {
+            var unused = GoRegex.compile("regex", text).test("web-12");
+        });
+    }
+
+    @Test
     void theWaitTimeDefaultsToFiveMinutesAndIsCappedAtTen() {
         assertThat(Stream.of("", "0s", "120000ms", "1m30s", "1.1s", "9".repeat(60) + 'h')
-                        .map(ConsulBlockingQueries::waitMillis))
+                        .map(ConsulReadOptions::waitMillis))
                 .containsExactly(300_000L, 300_000L, 120_000L, 90_000L, 1_100L, 600_000L);
     }
 

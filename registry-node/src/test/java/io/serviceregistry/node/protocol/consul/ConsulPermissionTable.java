@@ -55,18 +55,18 @@ public final class ConsulPermissionTable {
             DISCOVER  GET health/checks/a
             DISCOVER  GET health/node/a
             DISCOVER  GET health/state/any
-            ANY_GRANT GET kv/a
-            ANY_GRANT PUT kv/a
-            ANY_GRANT DELETE kv/a
-            ANY_GRANT PUT txn []
-            ANY_GRANT GET session/info/a
-            ANY_GRANT GET session/node/a
-            ANY_GRANT GET session/list
-            ANY_GRANT PUT session/create
-            ANY_GRANT PUT session/renew/a
-            ANY_GRANT PUT session/destroy/a
-            ANY_GRANT GET event/list
-            ANY_GRANT PUT event/fire/a
+            KV_READ   GET kv/a
+            KV_WRITE  PUT kv/a
+            KV_WRITE  DELETE kv/a
+            KV_WRITE  PUT txn [{'KV':{'Verb':'delete','Key':'a'}}]
+            LOCK      GET session/info/a
+            LOCK      GET session/node/a
+            LOCK      GET session/list
+            LOCK      PUT session/create
+            LOCK      PUT session/renew/a
+            LOCK      PUT session/destroy/a
+            KV_READ   GET event/list
+            KV_WRITE  PUT event/fire/a
             """;
 
     /** A client of a registry that enforces access control and has the grants of {@link RequiredPermission#grants}. */
@@ -78,8 +78,10 @@ public final class ConsulPermissionTable {
     private ConsulPermissionTable() {}
 
     /** Calls each operation without a token, with an invalid token, without the required permission, and with it. */
-    public static void verifyAllOperations(Client client) throws Exception {
-        for (String line : TABLE.lines().toList()) {
+    public static void verifyAllOperations(boolean kvEnabled, Client client) throws Exception {
+        // Without the store, its endpoints are empty and require only a grant.
+        String table = kvEnabled ? TABLE : TABLE.replaceAll("(?m)^(KV_READ|KV_WRITE|LOCK) ", "ANY_GRANT ");
+        for (String line : table.lines().toList()) {
             String[] row = (line.replace('\'', '"') + ' ').split(" +", 4);
             for (Map.Entry<String, Verdict> caller :
                     RequiredPermission.valueOf(row[0]).verdicts().entrySet()) {
@@ -88,7 +90,7 @@ public final class ConsulPermissionTable {
                         .as("%s by %s", line, caller.getKey())
                         .matches(
                                 caller.getValue() == Verdict.ALLOWED || asOwner
-                                        ? "(200|404) .*|400 .* without consul.bridge"
+                                        ? "(200|404) .*|400 .* without kv.enabled or consul.bridge"
                                         : "403 Permission denied.*");
             }
         }

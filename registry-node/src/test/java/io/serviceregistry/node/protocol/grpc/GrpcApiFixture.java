@@ -46,7 +46,6 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
-import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
@@ -149,7 +148,8 @@ public final class GrpcApiFixture implements AutoCloseable {
             RateLimitConfig rateLimits,
             LimitsConfig limits,
             ForwardedWriteHandler forwarded,
-            ReadIndexProvider readIndexes)
+            ReadIndexProvider readIndexes,
+            boolean kvEnabled)
             throws Exception {
         AuthServices auth = AuthFixtures.auth(AuthFixtures.OPEN, rateLimits, clock);
         admission = new AdmissionControl(readiness, auth, log.views(), this::await, (caller, action) -> {
@@ -173,8 +173,8 @@ public final class GrpcApiFixture implements AutoCloseable {
                 submissions,
                 admission,
                 timer);
-        BlockingReader blockingReads = new BlockingReader(
-                reads, admission, log.views(), new TopicWaiters(Runnable::run), clock, timer, Runnable::run);
+        BlockingReader blockingReads =
+                new BlockingReader(reads, admission, log.views(), log.waiters(), clock, timer, Runnable::run);
         useCases = new ApiOperations(
                 new RegistrationOperations(submissions, log, admission),
                 new DiscoveryOperations("local", new LocalCatalogSource(reads, admission, feed, hub)),
@@ -187,7 +187,7 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new GrantOperations("local", auth, reads, submissions, admission),
                 new ServiceHistoryReader("local", reads, admission),
                 new LockOperations("local", submissions, blockingReads),
-                new KeyValueOperations("local", true, submissions, blockingReads));
+                new KeyValueOperations("local", kvEnabled, submissions, blockingReads));
         services = PublicGrpcServices.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
         server = new GrpcServer(
                 loopback("cluster.members[0].grpc", 0),
@@ -217,16 +217,25 @@ public final class GrpcApiFixture implements AutoCloseable {
         return open(AuthFixtures.NO_RATE_LIMITS);
     }
 
+    public static GrpcApiFixture open(boolean kvEnabled) throws Exception {
+        return open(AuthFixtures.NO_RATE_LIMITS, kvEnabled);
+    }
+
     static GrpcApiFixture open(RateLimitConfig rateLimits) throws Exception {
+        return open(rateLimits, true);
+    }
+
+    private static GrpcApiFixture open(RateLimitConfig rateLimits, boolean kvEnabled) throws Exception {
         return new GrpcApiFixture(
                 rateLimits,
                 LIMITS,
                 command -> CompletableFuture.failedFuture(new IllegalStateException("nothing is forwarded here")),
-                (caller, term) -> CompletableFuture.failedFuture(new IllegalStateException("nobody reads here")));
+                (caller, term) -> CompletableFuture.failedFuture(new IllegalStateException("nobody reads here")),
+                kvEnabled);
     }
 
     public static GrpcApiFixture open(ForwardedWriteHandler forwarded, ReadIndexProvider readIndexes) throws Exception {
-        return new GrpcApiFixture(AuthFixtures.NO_RATE_LIMITS, LIMITS, forwarded, readIndexes);
+        return new GrpcApiFixture(AuthFixtures.NO_RATE_LIMITS, LIMITS, forwarded, readIndexes, true);
     }
 
     public static ListenerSettings loopback(String key, int port) {

@@ -56,6 +56,11 @@ public final class ConsulApiException extends RuntimeException {
         if (cause instanceof CommandRejectedException rejected && rejected.reason() == RejectionReason.PROBE_REFUSED) {
             return invalid("Invalid check Header: a value is " + ProbeSpec.REDACTED + " (expected: the real value)");
         }
+        if (cause instanceof CommandRejectedException rejected
+                && rejected.reason() == RejectionReason.VALUE_TOO_LARGE) {
+            return new ConsulApiException(
+                    413, "Value exceeds " + rejected.detail() + " byte limit (kv.max-value-size)");
+        }
         if (cause instanceof RejectedExecutionException) {
             return new ConsulApiException(429, "Too many pending requests, or the node is stopping");
         }

@@ -83,7 +83,7 @@ public final class ConsulJsonObject {
                 : "";
     }
 
-    List<String> texts(String name) {
+    public List<String> texts(String name) {
         return list(name, value(name), ConsulJsonObject::text);
     }
 
@@ -109,7 +109,7 @@ public final class ConsulJsonObject {
     }
 
     /** Returns true if the field is present and not null, even if it is empty. */
-    boolean isPresent(String name) {
+    public boolean isPresent(String name) {
         return !value(name).isMissingNode();
     }
 
@@ -156,7 +156,8 @@ public final class ConsulJsonObject {
         return list;
     }
 
-    private JsonNode value(String name) {
+    /** Returns the value of a field of any type, or a missing node if it is absent. */
+    public JsonNode value(String name) {
         read.add(normalize(name));
         Map.Entry<String, JsonNode> field = fields.get(normalize(name));
         return field == null ? MissingNode.getInstance() : field.getValue();

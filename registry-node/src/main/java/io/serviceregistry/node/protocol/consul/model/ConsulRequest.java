@@ -35,7 +35,7 @@ public record ConsulRequest(
     private static final int MAX_BODY_BYTES = 64 << 10;
 
     public ConsulRequest {
-        // The bridged Consul enforces its own size limit on KV values.
+        // KV values have their own size limit.
         boolean storesValues = request.method() == HttpMethod.PUT && (route.equals("kv/") || route.equals("txn"));
         if (!storesValues && request.content().length() > MAX_BODY_BYTES) {
             throw new ConsulApiException(413, "Request body too large, max size: " + MAX_BODY_BYTES + " bytes");
