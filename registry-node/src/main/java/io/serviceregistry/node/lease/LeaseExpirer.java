@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.LeaseOwnerChange;
+import io.serviceregistry.node.core.lock.SessionName;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.replication.write.LeaderTask;
@@ -32,6 +33,9 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
      */
     static final int MAX_PER_ENTRY = ExpireLeases.MAX_LEASES;
 
+    /** Maximum number of sessions that one log entry ends. Each may have 100 locks and 100 keys, whose removal delays later renewals. */
+    static final int MAX_SESSIONS_PER_ENTRY = 50;
+
     /**
      * Interval between checks of an instance under self-preservation, and so the longest delay of its removal if self-preservation ends
      * early.
@@ -53,6 +57,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
     private boolean more;
     private long term;
     private long lastSessionId;
+    private int dueSessions;
 
     @Override
     public boolean accepts(ChangeSet changes) {
@@ -113,7 +118,10 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
         addGranted(view);
         addSessions(view);
         List<LeaseExpiryCandidate> due = new ArrayList<>();
-        index.poll(timeMillis, MAX_PER_ENTRY, leaseId -> check(leaseId, view, timeMillis, due));
+        dueSessions = 0;
+        for (int i = 0; i < MAX_PER_ENTRY && dueSessions < MAX_SESSIONS_PER_ENTRY && index.isDue(timeMillis); i++) {
+            index.poll(timeMillis, 1, leaseId -> check(leaseId, view, timeMillis, due));
+        }
         more = index.isDue(timeMillis);
         return due.isEmpty() ? List.of() : List.of(new ExpireLeases(term, due));
     }
@@ -161,6 +169,7 @@ public final class LeaseExpirer implements LeaderTask, ChangeSubscriber {
         long nextMillis = nextCheckMillis(lease, view);
         if (nextMillis <= timeMillis) {
             due.add(new LeaseExpiryCandidate(leaseId, lease.renewals()));
+            dueSessions += lease.owner() instanceof SessionName ? 1 : 0;
             nextMillis = timeMillis + RETRY_MILLIS;
         }
         index.add(leaseId, nextMillis);

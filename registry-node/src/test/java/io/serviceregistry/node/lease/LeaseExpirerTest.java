@@ -7,14 +7,19 @@ import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.ReleaseHold;
 import io.serviceregistry.node.core.cluster.AdoptSettings;
+import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.EndDue;
 import io.serviceregistry.node.core.common.ClusterSettings;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
+import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.testkit.ManualReplicator;
 import io.serviceregistry.node.testkit.WriteFixtures;
@@ -70,6 +75,20 @@ class LeaseExpirerTest {
         nowMillis = TTL;
 
         assertThat(due()).containsExactly(new ExpireLeases(1, List.of(new LeaseExpiryCandidate(1, 2))));
+    }
+
+    @Test
+    void spreadsTheExpiryOfManySessionsOverSeveralEntries() {
+        apply(new RaiseFeatureLevel(1, FeatureLevel.NEWEST));
+        startTerm();
+        for (int i = 0; i <= LeaseExpirer.MAX_SESSIONS_PER_ENTRY; i++) {
+            apply(new OpenSession(SessionSpec.of(new QualifiedName("default", "s"), TTL)));
+        }
+        nowMillis = TTL;
+
+        assertThat(((ExpireLeases) due().get(0)).leases()).hasSize(LeaseExpirer.MAX_SESSIONS_PER_ENTRY);
+        assertThat(expirer.hasMore()).isTrue();
+        assertThat(((ExpireLeases) due().get(0)).leases()).hasSize(1);
     }
 
     @Test

@@ -20,6 +20,8 @@ import io.serviceregistry.node.core.kv.SetKeyValueLimits;
 import io.serviceregistry.node.core.kv.TransactionEvaluator;
 import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.state.LockDomain;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,15 @@ public final class KeyValueDomain implements Domain {
     static final int MAX_TOMBSTONES = 10_000;
 
     static final int MAX_PREFIX_TOMBSTONES = 1_000;
+
+    /** A command that deletes more keys leaves one prefix tombstone instead, which is fast and evicts no tombstones of other keys. */
+    static final int MAX_TOMBSTONES_PER_REVISION = 1_000;
+
+    /** Maximum depth of a merged prefix. A key may be 256 directories deep, and merging each level in turn would stall apply. */
+    static final int MAX_PREFIX_DEPTH = 4;
+
+    /** The number of keys under a lock delay at which sessions with a lock delay get no further keys. No other limit counts deleted keys. */
+    static final int MAX_LOCK_DELAYS = 50_000;
 
     /** The eviction order of prefix tombstones. By age, the oldest one would be widened again and again until it covered every key. */
     private static final Comparator<KeyRevision> LONGEST_FIRST = Comparator.<KeyRevision>comparingInt(
@@ -192,11 +203,23 @@ public final class KeyValueDomain implements Domain {
             return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_KEYS, limits.maxKeys());
         }
         addedBySession.remove(0L);
+        if (lockDelays.size() >= MAX_LOCK_DELAYS
+                && addedBySession.entrySet().stream()
+                        .anyMatch(added -> added.getValue() > 0 && hasLockDelay(added.getKey()))) {
+            return new CommandOutcome.Rejected(RejectionReason.TOO_MANY_LOCKS, MAX_LOCK_DELAYS);
+        }
         boolean sessionFull = addedBySession.entrySet().stream()
                 .anyMatch(added -> keysOf(added.getKey()).size() + added.getValue() > LockDomain.MAX_PER_SESSION);
         return sessionFull
                 ? new CommandOutcome.Rejected(RejectionReason.SESSION_FULL, LockDomain.MAX_PER_SESSION)
                 : null;
+    }
+
+    private boolean hasLockDelay(long sessionId) {
+        return Objects.requireNonNull(locks.image().sessions().get(sessionId))
+                        .spec()
+                        .lockDelayMillis()
+                > 0;
     }
 
     private void onSessionEnd(LockSession session) {
@@ -237,22 +260,38 @@ public final class KeyValueDomain implements Domain {
         }
     }
 
-    /** Changes keys at the next revision. {@code newEntry} returns null for a key that is deleted. */
+    /** Changes keys, given in order, at the next revision. {@code newEntry} returns null for a key that is deleted. */
     private void commit(List<QualifiedName> keys, Function<QualifiedName, @Nullable KeyValue> newEntry) {
         writtenRevision = image().revision() + 1;
+        List<QualifiedName> deleted = new ArrayList<>();
         for (QualifiedName key : keys) {
             KeyValue entry = newEntry.apply(key);
             unindex(key);
             if (entry == null) {
-                KeyRevision tombstone = new KeyRevision(writtenRevision, key);
                 entries.remove(key);
-                tombstones.add(tombstone);
-                changes = changes.plus(tombstone);
+                deleted.add(key);
             } else {
                 entries.put(key, entry);
                 index(entry);
             }
             topics.accept(ChangeTopic.key(key));
+        }
+        addTombstones(deleted);
+    }
+
+    private void addTombstones(List<QualifiedName> deleted) {
+        if (deleted.size() > MAX_TOMBSTONES_PER_REVISION) {
+            QualifiedName first = deleted.get(0);
+            int common = Arrays.mismatch(
+                    first.name().toCharArray(),
+                    deleted.get(deleted.size() - 1).name().toCharArray());
+            addPrefixTombstone(writtenRevision, first, common);
+        } else {
+            for (QualifiedName key : deleted) {
+                KeyRevision tombstone = new KeyRevision(writtenRevision, key);
+                tombstones.add(tombstone);
+                changes = changes.plus(tombstone);
+            }
         }
         tombstones.trim();
         prefixTombstones.trim();
@@ -295,12 +334,20 @@ public final class KeyValueDomain implements Domain {
             compactedRevision = Math.max(compactedRevision, tombstone.revision());
             return;
         }
-        int slash = name.lastIndexOf('/', name.length() - 2);
-        int length = slash >= 0 ? slash + 1 : name.length() / 2;
-        if (length > 0 && Character.isHighSurrogate(name.charAt(length - 1))) {
-            length--; // half a surrogate pair cannot be stored
+        int length = 0;
+        for (int i = 0, depth = 0; i < name.length() - 1 && depth < MAX_PREFIX_DEPTH; i++) {
+            if (name.charAt(i) == '/') {
+                length = i + 1;
+                depth++;
+            }
         }
+        addPrefixTombstone(tombstone.revision(), tombstone.key(), length > 0 ? length : name.length() / 2);
+    }
+
+    /** Adds a tombstone for the first characters of a key, without splitting a surrogate pair, which could not be stored. */
+    private void addPrefixTombstone(long revision, QualifiedName key, int length) {
+        int end = length > 0 && Character.isHighSurrogate(key.name().charAt(length - 1)) ? length - 1 : length;
         prefixTombstones.add(new KeyRevision(
-                tombstone.revision(), new QualifiedName(tombstone.key().namespace(), name.substring(0, length))));
+                revision, new QualifiedName(key.namespace(), key.name().substring(0, end))));
     }
 }

@@ -12,6 +12,7 @@ import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.core.kv.KeyLockDelay;
 import io.serviceregistry.node.core.kv.KeyOperation;
 import io.serviceregistry.node.core.kv.KeyOperation.Type;
 import io.serviceregistry.node.core.kv.KeyTransaction;
@@ -34,11 +35,13 @@ import io.serviceregistry.node.testkit.StateMachineDriver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pcollections.TreePMap;
 
 class KeyValueDomainTest {
     private final StateMachineDriver registry = StateMachineDriver.started();
@@ -189,6 +192,80 @@ class KeyValueDomainTest {
     }
 
     @Test
+    void aLargeDeletionLeavesOnePrefixTombstoneAndEvictsNoOtherTombstone() {
+        RegistryState state = new RegistryState(registry.image());
+        transact(state, List.of(put("config", ""), put("other", "")));
+        long before = state.image().keys().revision();
+        transact(state, List.of(KeyOperation.of(Type.DELETE, "other", 0)));
+        for (int i = 0; i <= KeyValueDomain.MAX_TOMBSTONES_PER_REVISION; i++) {
+            transact(state, List.of(put("jobs/" + (i % 2 == 0 ? "\uD83D\uDE80" : "\uD83D\uDE81") + i, "")));
+        }
+        long filled = state.image().keys().revision();
+
+        transact(state, List.of(KeyOperation.of(Type.DELETE_PREFIX, "j", 0)));
+
+        KeyValueImage keys = state.image().keys();
+        assertThat(keys.tombstones()).containsOnlyKeys(name("other"));
+        assertThat(keys.prefixTombstones()).containsOnlyKeys(name("jobs/"));
+        assertThat(keys.knowsChangesAfter(name("jobs/\uD83D\uDE80"), filled)).isFalse();
+        assertThat(keys.knowsChangesAfter(name(""), filled)).isFalse();
+        assertThat(keys.isUnchangedSince(name("config"), before)).isTrue();
+        assertThat(new RegistryState(state.image()).image()).isEqualTo(state.image());
+    }
+
+    @Test
+    void aDeepPrefixTombstoneIsMergedInOneStep() {
+        RegistryState state = new RegistryState(registry.image());
+        // The two deep keys are the longest, and so are merged first.
+        for (int i = 0; i <= KeyValueDomain.MAX_TOMBSTONES + KeyValueDomain.MAX_PREFIX_TOMBSTONES; i++) {
+            String key = i < 2 ? "a/b/c/d/e/f/" + i : "" + i;
+            transact(state, List.of(put(key, "")));
+            transact(state, List.of(KeyOperation.of(Type.DELETE, key, 0)));
+        }
+
+        assertThat(state.image().keys().prefixTombstones()).containsKey(name("a/b/c/d/"));
+    }
+
+    @Test
+    void sessionsWithALockDelayGetNoKeysWhileTooManyKeysAreDelayed() {
+        long delaying = open(new SessionSpec(name("s"), 0, true, 1_000, ""));
+        long plain = open(SessionSpec.of(name("s"), 1_000));
+        SortedMap<QualifiedName, KeyLockDelay> delays = new TreeMap<>();
+        for (int i = 0; i < KeyValueDomain.MAX_LOCK_DELAYS; i++) {
+            delays.put(name("k" + i), new KeyLockDelay(name("k" + i), Long.MAX_VALUE));
+        }
+        StateImage old = registry.image();
+        KeyValueImage delayed = KeyValueImage.of(
+                old.keys().scalars(),
+                TreePMap.empty(),
+                TreePMap.empty(),
+                TreePMap.empty(),
+                TreePMap.fromSortedMap(delays));
+        RegistryState state = new RegistryState(new StateImage(
+                old.scalars(),
+                old.services(),
+                old.instances(),
+                old.leases(),
+                old.replacedLeases(),
+                old.overrides(),
+                old.expiries(),
+                old.preserved(),
+                old.clients(),
+                old.requests(),
+                old.comparison(),
+                old.access(),
+                old.history(),
+                old.locks(),
+                delayed,
+                old.digest()));
+
+        assertThat(transact(state, List.of(write(Type.ACQUIRE, "a", delaying))))
+                .isEqualTo(new CommandOutcome.Rejected(RejectionReason.TOO_MANY_LOCKS, KeyValueDomain.MAX_LOCK_DELAYS));
+        assertThat(transact(state, List.of(write(Type.ACQUIRE, "a", plain))))
+                .isInstanceOf(CommandOutcome.Updated.class);
+    }
+
+    @Test
     void theChangesAfterARevisionTurnTheOldKeysIntoTheNew() {
         SeededProperty.check(KeyValueDomainTest.class, 3, seed -> {
             SplittableRandom random = new SplittableRandom(seed);
@@ -219,6 +296,12 @@ class KeyValueDomainTest {
         assertThat(restored.entries()).containsOnlyKeys(name("a"));
         assertThat(restored.revision()).isGreaterThan(later);
         assertThat(restored.knowsChangesAfter(name(""), later)).isFalse();
+    }
+
+    private static CommandOutcome transact(RegistryState state, List<KeyOperation> operations) {
+        return state.apply(LoggedCommand.internal(new KeyTransaction("default", operations)))
+                .result()
+                .outcome();
     }
 
     private static Permissions permissions(String pattern) {
