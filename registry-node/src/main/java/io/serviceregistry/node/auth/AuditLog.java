@@ -28,6 +28,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -40,6 +41,9 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog {
     /** Maximum number of queued audit lines: a few seconds' worth at the highest request rates. */
     static final int MAX_QUEUED = 100_000;
+
+    /** Maximum total length of the queued descriptions. That of one key-value transaction may have 64 KiB. */
+    static final int MAX_QUEUED_CHARACTERS = 16 << 20;
 
     /** Maximum number of denied requests logged per flush. The rest are only counted, so they cannot rotate changes out of the file. */
     static final int MAX_DENIALS = 20;
@@ -57,6 +61,7 @@ public final class AuditLog {
     private final AuditConfig config;
     private final Clock clock;
     private final BlockingQueue<Line> queue = new LinkedBlockingQueue<>(MAX_QUEUED);
+    private final Semaphore freeCharacters = new Semaphore(MAX_QUEUED_CHARACTERS);
     private final AtomicLong denials = new AtomicLong();
     private final LongAdder lost = new LongAdder();
     private boolean failing;
@@ -80,7 +85,10 @@ public final class AuditLog {
 
     /** Queues an audit line with the outcome of a request. */
     public void add(CallerIdentity caller, String description, String outcome, OptionalLong revision) {
-        if (!queue.offer(new Line(clock.wallMillis(), caller, description, outcome, revision))) {
+        if (!freeCharacters.tryAcquire(description.length())) {
+            lost.increment();
+        } else if (!queue.offer(new Line(clock.wallMillis(), caller, description, outcome, revision))) {
+            freeCharacters.release(description.length());
             lost.increment();
         }
     }
@@ -107,6 +115,8 @@ public final class AuditLog {
         if (queue.drainTo(lines) == 0) {
             return;
         }
+        freeCharacters.release(
+                lines.stream().mapToInt(line -> line.description().length()).sum());
         try {
             write(lines);
             failing = false;

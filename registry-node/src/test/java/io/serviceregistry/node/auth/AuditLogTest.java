@@ -66,6 +66,19 @@ class AuditLogTest {
     }
 
     @Test
+    void limitsTheMemoryOfQueuedLines() throws IOException {
+        Files.delete(file);
+        Files.createDirectory(file);
+        String half = "x".repeat(AuditLog.MAX_QUEUED_CHARACTERS / 2);
+        IntStream.range(0, 3).forEach(i -> log.add(tokenIdentity("ana"), half, "OK", OptionalLong.empty()));
+        assertThat(log.lost()).isEqualTo(1);
+
+        log.flush();
+        log.add(tokenIdentity("ana"), half, "OK", OptionalLong.empty());
+        assertThat(log.lost()).isEqualTo(3);
+    }
+
+    @Test
     void countsDroppedLines() throws IOException {
         Files.delete(file);
         Files.createDirectory(file);

@@ -56,6 +56,9 @@ record AuditRecorder(
             auditLog.addDenial(caller, description.get(), "NO_QUORUM");
         } else if (failure instanceof TooManyWaitingReadsException) {
             auditLog.addDenial(caller, description.get(), "OVERLOADED");
+        } else if (failure instanceof NotProposedException limited
+                && limited.reason() == NotProposedException.Reason.KEY_WRITE_RATE_LIMIT) {
+            auditLog.addDenial(caller, description.get(), limited.reason().name());
         } else if (failure instanceof NotProposedException notProposed) {
             auditLog.add(caller, description.get(), notProposed.reason().name(), OptionalLong.empty());
         } else if (failure instanceof CommandRejectedException rejected) {
