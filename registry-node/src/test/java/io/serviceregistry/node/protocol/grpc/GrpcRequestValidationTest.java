@@ -20,6 +20,8 @@ import io.serviceregistry.node.protocol.grpc.InvalidRequestCases.Row;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
+import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,7 +49,9 @@ class GrpcRequestValidationTest {
             RegistrationServiceGrpc.getServiceDescriptor(),
             DiscoveryServiceGrpc.getServiceDescriptor(),
             AdminServiceGrpc.getServiceDescriptor(),
-            AccessServiceGrpc.getServiceDescriptor());
+            AccessServiceGrpc.getServiceDescriptor(),
+            LockServiceGrpc.getServiceDescriptor(),
+            KeyValueServiceGrpc.getServiceDescriptor());
     private static final Map<String, MethodDescriptor<Message, Message>> METHODS = methods();
     private static final Set<String> WRITES = Set.of(
             "RegisterRequest",
@@ -65,7 +69,14 @@ class GrpcRequestValidationTest {
             "ReleaseHoldRequest",
             "SetGrantRequest",
             "RevokeGrantRequest",
-            "SetAccessModeRequest");
+            "SetAccessModeRequest",
+            "OpenSessionRequest",
+            "CloseSessionRequest",
+            "AcquireLockRequest",
+            "ReleaseLockRequest",
+            "PutKeyRequest",
+            "DeleteKeyRequest",
+            "TransactRequest");
 
     private static GrpcApiFixture fixture;
 
@@ -88,6 +99,7 @@ class GrpcRequestValidationTest {
             }
         });
         rows.addAll(InvalidRequestCases.within("RegisterRequest", "instance.key", InvalidRequestCases.KEY_ROWS));
+        rows.addAll(InvalidLockAndKeyCases.rows());
         rows.addAll(InvalidRequestCases.ofProbesIn("RegisterRequest", "instance"));
         rows.addAll(InvalidRequestCases.ofProbesIn("UpdateRequest", "checks"));
         return rows;
@@ -148,6 +160,7 @@ class GrpcRequestValidationTest {
                 .map(row -> row.request() + '.' + row.field())
                 .collect(Collectors.toCollection(TreeSet::new));
         covered.addAll(InvalidRequestCases.UNCONSTRAINED);
+        covered.addAll(InvalidLockAndKeyCases.UNCONSTRAINED);
         Set<String> fields = new TreeSet<>();
         METHODS.forEach(
                 (request, method) -> addFields(request, prototype(method).getDescriptorForType(), fields));

@@ -378,7 +378,7 @@ final class InvalidRequestCases {
         return "key { service: 'payments' instance_id: 'i-1' }";
     }
 
-    private static Row row(String line) {
+    static Row row(String line) {
         String[] cells = line.split("\\|", -1);
         return new Row(cells[0].strip(), cells[1].strip(), cells[2].strip(), cells[3].strip());
     }

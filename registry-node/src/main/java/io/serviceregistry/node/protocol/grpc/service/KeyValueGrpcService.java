@@ -163,11 +163,16 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
     }
 
     private static List<KeyOperation> operations(TransactRequest request) {
+        if (request.getDeletionsCount() + request.getWritesCount() == 0) {
+            // Otherwise a caller that may only read could write to the log, and use up the rate limit of all writers.
+            throw FieldValidationException.describing("writes", "none", "at least one write or deletion");
+        }
         FieldValidator.number(
                 "conditions, deletions and writes",
                 request.getConditionsCount() + request.getDeletionsCount() + request.getWritesCount(),
                 1,
                 MAX_OPERATIONS);
+
         List<KeyOperation> operations = new ArrayList<>();
         request.getConditionsList().forEach(condition -> operations.add(condition(operations.size(), condition)));
         request.getDeletionsList()
@@ -200,7 +205,12 @@ final class KeyValueGrpcService extends KeyValueServiceGrpc.KeyValueServiceImplB
     }
 
     private static KeyOperation put(String key, ByteString value, long flags, long sessionId) {
-        return new KeyOperation(KeyOperation.Type.PUT, key, ByteValue.wrap(value.toByteArray()), flags, sessionId);
+        return new KeyOperation(
+                KeyOperation.Type.PUT,
+                key,
+                ByteValue.wrap(value.toByteArray()),
+                flags,
+                FieldValidator.number("session_id", sessionId, 0, Long.MAX_VALUE));
     }
 
     private static KeyOperation deletion(String key, boolean prefix) {
