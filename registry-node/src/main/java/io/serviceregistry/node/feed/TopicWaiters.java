@@ -7,16 +7,22 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The requests that wait on this node for a change of a lock, session or key. A change wakes only the requests of its own topic, so
  * releasing a lock wakes one of its waiters. Thread-safe, never blocks.
+ *
+ * <p>Waiters are woken by one task at a time, which handles all changes since the previous task together. Many watches of a busy prefix
+ * therefore occupy one thread of the executor, which also serves the watches of services, and cause no backlog of tasks.
  */
 public final class TopicWaiters {
     /** Maximum number of waiting requests. Each uses about a kilobyte, apart from its call. */
@@ -30,32 +36,48 @@ public final class TopicWaiters {
 
     private volatile int size;
 
+    /** A displaced request ends early without a change. */
+    private final FairSlotPool<CompletableFuture<Void>> slots =
+            new FairSlotPool<>(MAX_WAITERS, displaced -> execute(() -> displaced.complete(null)));
+
+    /** The published topics whose waiters have not been woken yet. */
+    private final Queue<List<ChangeTopic>> pending = new ConcurrentLinkedQueue<>();
+
+    /** The number of lists that are pending or being handled. A task is scheduled or running while it is not 0. */
+    private final AtomicInteger pendingCount = new AtomicInteger();
+
     /** Creates an empty set of waiters, which are woken on {@code executor}. */
     public TopicWaiters(Executor executor) {
         this.executor = executor;
     }
 
     /**
-     * Returns a future that completes at the next change of a topic, or empty if too many requests wait. The caller must complete or
-     * cancel the future if it stops waiting, and must check the state after this call, not before.
+     * Returns a future that completes at the next change of a topic, or empty if all slots are in use and the caller has its fair share.
+     * The caller must complete or cancel the future if it stops waiting, and must check the state after this call, not before.
      */
-    public Optional<CompletableFuture<Void>> await(ChangeTopic topic) {
+    public Optional<CompletableFuture<Void>> await(String caller, ChangeTopic topic) {
         CompletableFuture<Void> changed = new CompletableFuture<>();
+        if (!slots.tryAdd(caller, changed)) {
+            return Optional.empty();
+        }
         synchronized (this) {
-            if (size >= MAX_WAITERS) {
-                return Optional.empty();
-            }
             byPath.computeIfAbsent(topic.path(), path -> new LinkedHashSet<>()).add(changed);
             size = size + 1;
         }
-        var unused = changed.whenComplete((done, failure) -> remove(topic.path(), changed));
+        var unused = changed.whenComplete((done, failure) -> {
+            remove(topic.path(), changed);
+            slots.remove(caller, changed);
+        });
         return Optional.of(changed);
     }
 
     /** Wakes the waiters of the given topics. Called on the apply thread, after the changes have become readable. */
     public void publish(List<ChangeTopic> topics) {
         if (size > 0) {
-            execute(() -> topics.forEach(topic -> wake(waitersOf(topic.path()))));
+            pending.add(topics);
+            if (pendingCount.getAndIncrement() == 0) {
+                execute(this::wakePending);
+            }
         }
     }
 
@@ -84,6 +106,27 @@ public final class TopicWaiters {
         }
     }
 
+    private void wakePending() {
+        int count = pendingCount.get();
+        Set<ChangeTopic> topics = new LinkedHashSet<>();
+        for (int i = 0; i < count; i++) {
+            topics.addAll(pending.remove());
+        }
+        // Collects all waiters first, so that a caller that polls again at once is not woken again by the same batch.
+        wake(topics.stream()
+                .flatMap(topic -> awaitedPrefixesOf(topic.path()).stream())
+                .distinct()
+                .flatMap(path -> waitersOf(path).stream())
+                .toList());
+        if (pendingCount.addAndGet(-count) > 0) {
+            execute(this::wakePending);
+        }
+    }
+
+    private synchronized List<CompletableFuture<Void>> waitersOf(String path) {
+        return List.copyOf(byPath.getOrDefault(path, Set.of()));
+    }
+
     private void wake(List<CompletableFuture<Void>> waiters) {
         wakeups.add(waiters.size());
         waiters.forEach(waiter -> waiter.complete(null));
@@ -93,14 +136,14 @@ public final class TopicWaiters {
         return byPath.values().stream().flatMap(Set::stream).toList();
     }
 
-    /** Returns the waiters whose paths are prefixes of a path. Each step shortens the part of the path that can still match. */
-    private synchronized List<CompletableFuture<Void>> waitersOf(String path) {
-        List<CompletableFuture<Void>> found = new ArrayList<>();
+    /** Returns the prefixes of a path that have waiters. Each step shortens the part of the path that can still match. */
+    private synchronized List<String> awaitedPrefixesOf(String path) {
+        List<String> found = new ArrayList<>();
         var entry = byPath.floorEntry(path);
         while (entry != null) {
             String candidate = entry.getKey();
             if (path.startsWith(candidate)) {
-                found.addAll(entry.getValue());
+                found.add(candidate);
                 entry = byPath.lowerEntry(candidate);
             } else {
                 entry = byPath.floorEntry(

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeLog;
 import io.serviceregistry.node.feed.ChangeLogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
+import io.serviceregistry.node.feed.FairSlotPool;
 import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import java.util.List;

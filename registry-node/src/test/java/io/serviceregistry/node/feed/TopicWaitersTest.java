@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.serviceregistry.node.core.common.ChangeTopic;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.testkit.SeededProperty;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -26,13 +28,16 @@ class TopicWaitersTest {
             Map<CompletableFuture<Void>, Boolean> expected = new LinkedHashMap<>();
             for (int i = 0; i < 30; i++) {
                 String watched = text(random);
-                expected.put(waiters.await(ChangeTopic.key(name(watched))).orElseThrow(), changed.equals(watched));
+                expected.put(waiters.await("a", ChangeTopic.key(name(watched))).orElseThrow(), changed.equals(watched));
                 expected.put(
-                        waiters.await(ChangeTopic.keyPrefix(name(watched))).orElseThrow(), changed.startsWith(watched));
+                        waiters.await("a", ChangeTopic.keyPrefix(name(watched))).orElseThrow(),
+                        changed.startsWith(watched));
                 expected.put(
-                        waiters.await(ChangeTopic.lockHolder(name(watched))).orElseThrow(), false);
+                        waiters.await("a", ChangeTopic.lockHolder(name(watched)))
+                                .orElseThrow(),
+                        false);
                 expected.put(
-                        waiters.await(ChangeTopic.keyPrefix(new QualifiedName("defaul", watched)))
+                        waiters.await("a", ChangeTopic.keyPrefix(new QualifiedName("defaul", watched)))
                                 .orElseThrow(),
                         false);
             }
@@ -46,15 +51,43 @@ class TopicWaitersTest {
     }
 
     @Test
-    void rejectsWaitersBeyondTheLimitUntilOneLeaves() {
+    void rejectsWaitersBeyondTheLimitOnlyFromTheCallerThatHasMost() {
         ChangeTopic topic = ChangeTopic.sessions("default");
-        var all = Stream.generate(() -> waiters.await(topic).orElseThrow())
+        var all = Stream.generate(() -> waiters.await("a", topic).orElseThrow())
                 .limit(TopicWaiters.MAX_WAITERS)
                 .toList();
 
-        assertThat(waiters.await(topic)).isEmpty();
+        assertThat(waiters.await("a", topic)).isEmpty();
         all.get(0).cancel(false);
-        assertThat(waiters.await(topic)).isPresent();
+        assertThat(waiters.await("a", topic)).isPresent();
+
+        assertThat(waiters.await("b", topic))
+                .as("another caller displaces the oldest waiter")
+                .isPresent();
+        assertThat(all.get(1)).isCompleted();
+        assertThat(waiters.size()).isEqualTo(TopicWaiters.MAX_WAITERS);
+    }
+
+    @Test
+    void oneTaskAtATimeHandlesAllPendingChanges() {
+        Queue<Runnable> tasks = new ArrayDeque<>();
+        TopicWaiters queued = new TopicWaiters(tasks::add);
+        var first = queued.await("a", ChangeTopic.keyPrefix(name(""))).orElseThrow();
+        var later = queued.await("a", ChangeTopic.lockHolder(name("l"))).orElseThrow();
+        var again = first.thenApply(woken -> {
+            queued.publish(List.of(ChangeTopic.lockHolder(name("l"))));
+            return queued.await("a", ChangeTopic.keyPrefix(name(""))).orElseThrow();
+        });
+        queued.publish(List.of(ChangeTopic.key(name("x"))));
+        queued.publish(List.of(ChangeTopic.key(name("y"))));
+        assertThat(tasks).hasSize(1);
+
+        tasks.remove().run();
+        tasks.remove().run();
+
+        assertThat(later).isCompleted();
+        assertThat(again.join()).isNotDone();
+        assertThat(tasks).isEmpty();
     }
 
     private static String text(SplittableRandom random) {

@@ -85,19 +85,22 @@ public final class BlockingReader {
         }
         // A later view than a linearizable one is linearizable too, so only a LOCAL read, which has an age, is
         // repeated.
-        return first.thenCompose(from -> awaitChange(wait, startNanos))
+        return first.thenCompose(from -> awaitChange(caller, wait, startNanos))
                 .thenCompose(view -> read.level() == ReadConsistencyParameters.Level.LOCAL
                         ? reads.view(request, read)
                         : CompletableFuture.completedFuture(AuthorizedReadView.of(view, request)));
     }
 
     /** Waits as {@link #view} does, but from the state after a write. Returns empty if this node has not applied the write in time. */
-    CompletableFuture<Optional<CatalogView>> awaitChangeAfter(CommandPosition write, Wait wait, long startNanos) {
+    CompletableFuture<Optional<CatalogView>> awaitChangeAfter(
+            ApiCaller caller, CommandPosition write, Wait wait, long startNanos) {
         CompletableFuture<CatalogView> applied = views.awaitIndex(write.logIndex());
-        return within(applied, wait, startNanos)
-                .thenCompose(ended -> views.current().image().logIndex() < write.logIndex()
+        // The call retains this future until it ends, so the future must not hold a view of the whole state.
+        CompletableFuture<Void> withoutView = applied.thenAccept(view -> {});
+        return within(withoutView, wait, startNanos)
+                .thenCompose(ended -> applied.cancel(false)
                         ? CompletableFuture.completedFuture(Optional.<CatalogView>empty())
-                        : awaitChange(wait, startNanos).thenApply(Optional::of));
+                        : awaitChange(caller, wait, startNanos).thenApply(Optional::of));
     }
 
     long nowNanos() {
@@ -109,8 +112,8 @@ public final class BlockingReader {
         return views.current();
     }
 
-    private CompletableFuture<CatalogView> awaitChange(Wait wait, long startNanos) {
-        CompletableFuture<Void> changed = waiters.await(wait.topic())
+    private CompletableFuture<CatalogView> awaitChange(ApiCaller caller, Wait wait, long startNanos) {
+        CompletableFuture<Void> changed = waiters.await(caller.address(), wait.topic())
                 .orElseThrow(() -> new TooManyWaitingReadsException(TopicWaiters.MAX_WAITERS));
         CompletableFuture<Void> ended = within(changed, wait, startNanos);
         if (stopping || wait.isChanged().test(localView())) {

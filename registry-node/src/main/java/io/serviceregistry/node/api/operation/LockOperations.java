@@ -28,6 +28,7 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.WritePriority;
 import java.time.Duration;
 import java.util.Optional;
@@ -101,7 +102,12 @@ public final class LockOperations {
                     view -> !view.locks().isWaiting(lock, sessionId),
                     caller.timeoutAtMost(wait),
                     cancelled);
-            return reads.awaitChangeAfter(result.position(), granted, startNanos)
+            return reads.awaitChangeAfter(caller, result.position(), granted, startNanos)
+                    .exceptionally(failure -> {
+                        // The original error would report that the request was not applied.
+                        throw new IndeterminateOutcomeException(
+                                "the session has joined the lock's queue, but this node cannot wait for the lock");
+                    })
                     .thenApply(view -> new Acquisition(
                             result.position(),
                             view.map(found -> token(found.locks(), command, result.position()))

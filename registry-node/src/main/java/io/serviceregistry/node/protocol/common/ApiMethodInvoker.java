@@ -1,10 +1,12 @@
 package io.serviceregistry.node.protocol.common;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  * the request and response mapping of the gRPC services. Thread-safe, and never blocks.
  */
 public interface ApiMethodInvoker {
+    /** Returns true if requests of this type may wait for a change, so that their duration does not indicate latency. */
+    static boolean mayWait(Descriptor request) {
+        return request.findFieldByName("wait_millis") != null;
+    }
+
     /** Returns an empty request builder for the method. */
     Message.Builder newRequest(MethodDescriptor method);
 
@@ -20,9 +27,15 @@ public interface ApiMethodInvoker {
      * Calls a unary method. The future fails with an exception that {@link ApiErrors} can describe. The response stays in its compact
      * encoding until the supplier is called; the parsed message is many times larger, so call the supplier on a small thread pool to bound
      * memory use.
+     *
+     * @param ended completes when the caller's request has ended, which stops a long poll
      */
     CompletableFuture<Supplier<Message>> call(
-            ApiCaller from, MemoryReservation reservation, MethodDescriptor method, Message request);
+            ApiCaller from,
+            MemoryReservation reservation,
+            MethodDescriptor method,
+            Message request,
+            CompletionStage<?> ended);
 
     /** Calls a server-streaming method. Errors are reported to the reader instead of being thrown. */
     StreamingCall open(

@@ -21,6 +21,9 @@ import java.util.concurrent.CompletionStage;
  * context.
  */
 public final class CallerContext implements ServerInterceptor {
+    /** The end of an in-process call, whose context is never cancelled. */
+    static final Context.Key<CompletionStage<?>> ENDED = Context.key("ended");
+
     static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> FORWARDED_FOR =
@@ -46,7 +49,11 @@ public final class CallerContext implements ServerInterceptor {
     }
 
     /** Returns a future that completes when the current gRPC call has ended or was cancelled. */
-    public static CompletionStage<Void> cancellation() {
+    public static CompletionStage<?> cancellation() {
+        CompletionStage<?> inProcess = ENDED.get();
+        if (inProcess != null) {
+            return inProcess;
+        }
         CompletableFuture<Void> cancelled = new CompletableFuture<>();
         Context.current().addListener(context -> cancelled.complete(null), Runnable::run);
         return cancelled;

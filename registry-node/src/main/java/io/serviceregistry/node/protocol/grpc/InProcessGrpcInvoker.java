@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,9 +62,12 @@ public final class InProcessGrpcInvoker implements ApiMethodInvoker {
             ApiCaller from,
             MemoryReservation reservation,
             com.google.protobuf.Descriptors.MethodDescriptor method,
-            Message request) {
+            Message request,
+            CompletionStage<?> ended) {
         UnaryResponseReader response = new UnaryResponseReader();
-        open(from, reservation, method, request, response);
+        Context.current()
+                .withValue(CallerContext.ENDED, ended)
+                .run(() -> open(from, reservation, method, request, response));
         return response.future;
     }
 

@@ -1,9 +1,11 @@
 package io.serviceregistry.node.protocol.grpc;
 
+import com.google.protobuf.Message;
 import io.grpc.BindableService;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
@@ -12,6 +14,7 @@ import io.grpc.Status;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder;
 import io.serviceregistry.node.net.listener.CallMetricsRecorder.OperationRecorder;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.common.ApiMethodInvoker;
 import io.serviceregistry.node.time.Clock;
 
 /**
@@ -33,10 +36,14 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
     private <Q, R> ServerMethodDefinition<Q, R> observed(ServerMethodDefinition<Q, R> method) {
         OperationRecorder operation = observer.operation(
                 PROTOCOL, String.valueOf(method.getMethodDescriptor().getBareMethodName()));
-        boolean singleResponse = method.getMethodDescriptor().getType().serverSendsOneMessage();
+        boolean longPoll =
+                method.getMethodDescriptor().getRequestMarshaller() instanceof PrototypeMarshaller<?> marshaller
+                        && marshaller.getMessagePrototype() instanceof Message request
+                        && ApiMethodInvoker.mayWait(request.getDescriptorForType());
+        boolean timed = method.getMethodDescriptor().getType().serverSendsOneMessage() && !longPoll;
         ServerCallHandler<Q, R> handler = method.getServerCallHandler();
         return method.withServerCallHandler((call, headers) -> {
-            ObservedCall<Q, R> observed = new ObservedCall<>(call, operation, singleResponse, clock);
+            ObservedCall<Q, R> observed = new ObservedCall<>(call, operation, timed, clock);
             return new SimpleForwardingServerCallListener<>(handler.startCall(observed, headers)) {
                 @Override
                 public void onCancel() {
@@ -50,15 +57,15 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
     /** A call that reports its outcome when it is closed or cancelled. */
     private static final class ObservedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final OperationRecorder operation;
-        private final boolean singleResponse;
+        private final boolean timed;
         private final Clock clock;
         private final long startNanos;
         private boolean finished;
 
-        ObservedCall(ServerCall<Q, R> call, OperationRecorder operation, boolean singleResponse, Clock clock) {
+        ObservedCall(ServerCall<Q, R> call, OperationRecorder operation, boolean timed, Clock clock) {
             super(call);
             this.operation = operation;
-            this.singleResponse = singleResponse;
+            this.timed = timed;
             this.clock = clock;
             this.startNanos = clock.monotonicNanos();
         }
@@ -77,7 +84,7 @@ public record InstrumentedGrpcService(BindableService service, CallMetricsRecord
                 }
                 finished = true;
             }
-            if (singleResponse) {
+            if (timed) {
                 operation.onResponse(outcome, clock.monotonicNanos() - startNanos);
             } else {
                 operation.onStreamClosed(outcome);

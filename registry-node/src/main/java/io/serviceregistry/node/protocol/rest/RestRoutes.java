@@ -87,8 +87,12 @@ public final class RestRoutes implements HttpRoutes {
     private HttpService service(RestBinding binding, ResponseJsonPrinter printer) {
         HttpService service = handler(binding, printer);
         String name = binding.method().getName();
+        boolean mayWait = ApiMethodInvoker.mayWait(binding.method().getInputType());
         return (ctx, request) -> {
             RequestMetricsDecorator.setOperation(ctx, name);
+            if (mayWait) {
+                RequestMetricsDecorator.markLongLived(ctx);
+            }
             return service.serve(ctx, request);
         };
     }

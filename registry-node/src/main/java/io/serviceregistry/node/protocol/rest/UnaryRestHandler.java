@@ -59,7 +59,12 @@ record UnaryRestHandler(
             LeaseStateParameter.exclude(message);
         }
         var reservation = MemoryLimitedResponses.reservation(ctx);
-        return calls.call(HttpCallerResolver.of(ctx), reservation, binding.method(), message.build())
+        return calls.call(
+                        HttpCallerResolver.of(ctx),
+                        reservation,
+                        binding.method(),
+                        message.build(),
+                        ctx.log().whenComplete())
                 .thenApplyAsync(
                         // Skips serialization if the client has disconnected or timed out, so that it does not delay
                         // other responses.

@@ -17,7 +17,9 @@ import java.util.List;
 final class WritePreconditions {
     private static final String EXPECTED_REVISION = "expected_revision";
     private static final String IF_ABSENT = "if_absent";
-    private static final List<String> FIELDS = List.of(EXPECTED_REVISION, IF_ABSENT, "previous_lease_id", "lease_id");
+    private static final String IF_REVISION = "if_revision";
+    private static final List<String> FIELDS =
+            List.of(EXPECTED_REVISION, IF_ABSENT, IF_REVISION, "previous_lease_id", "lease_id");
     private static final List<String> ANY = List.of(EntityTag.ANY);
 
     private WritePreconditions() {}
@@ -59,7 +61,9 @@ final class WritePreconditions {
 
     /** Returns true if the method responds with 404 for a missing resource anyway, which satisfies {@code If-Match: *}. */
     private static boolean requiresExisting(RestBinding binding) {
-        return binding.http() == HttpMethod.PATCH || binding.http() == HttpMethod.DELETE;
+        boolean onKey =
+                binding.method().getInputType().findFieldByName(IF_REVISION) != null; // deleting an absent key succeeds
+        return !onKey && (binding.http() == HttpMethod.PATCH || binding.http() == HttpMethod.DELETE);
     }
 
     private static long revision(List<String> tags) {

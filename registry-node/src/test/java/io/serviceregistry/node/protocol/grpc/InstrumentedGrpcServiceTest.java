@@ -23,6 +23,8 @@ import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.InstanceKey;
+import io.serviceregistry.proto.v1.LockServiceGrpc;
+import io.serviceregistry.proto.v1.WatchLockRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.net.InetAddress;
@@ -95,6 +97,17 @@ class InstrumentedGrpcServiceTest {
                         "grpc GetInstance answered INSTANCE_NOT_FOUND",
                         "grpc Discover answered INVALID_FIELD",
                         "grpc Discover answered NOT_READY");
+    }
+
+    @Test
+    void recordsNoLatencyForALongPoll() {
+        LockServiceGrpc.newBlockingStub(channel)
+                .watchLock(WatchLockRequest.newBuilder()
+                        .setName("a")
+                        .setWaitMillis(1)
+                        .build());
+
+        assertThat(recorded).containsExactly("grpc WatchLock closed OK");
     }
 
     @Test

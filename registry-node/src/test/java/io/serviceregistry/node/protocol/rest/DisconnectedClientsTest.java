@@ -16,6 +16,7 @@ import io.serviceregistry.proto.v1.StatusResponse;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -51,7 +52,11 @@ class DisconnectedClientsTest {
 
         @Override
         public CompletableFuture<Supplier<Message>> call(
-                ApiCaller from, MemoryReservation reservation, MethodDescriptor method, Message request) {
+                ApiCaller from,
+                MemoryReservation reservation,
+                MethodDescriptor method,
+                Message request,
+                CompletionStage<?> ended) {
             return CompletableFuture.completedFuture(() -> {
                 built.incrementAndGet();
                 return StatusResponse.getDefaultInstance();

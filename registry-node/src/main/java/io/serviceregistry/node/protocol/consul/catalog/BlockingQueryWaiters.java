@@ -1,8 +1,8 @@
 package io.serviceregistry.node.protocol.consul.catalog;
 
 import io.serviceregistry.node.api.operation.AdmissionControl;
+import io.serviceregistry.node.feed.FairSlotPool;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
-import io.serviceregistry.node.watch.FairSlotPool;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

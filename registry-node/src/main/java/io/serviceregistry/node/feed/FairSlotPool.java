@@ -1,4 +1,4 @@
-package io.serviceregistry.node.watch;
+package io.serviceregistry.node.feed;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;

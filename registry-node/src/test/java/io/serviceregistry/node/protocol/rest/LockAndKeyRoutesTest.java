@@ -1,0 +1,76 @@
+package io.serviceregistry.node.protocol.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.serviceregistry.node.core.common.ChangeTopic;
+import io.serviceregistry.node.core.common.QualifiedName;
+import io.serviceregistry.node.feed.TopicWaiters;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the long polls and preconditions of the REST routes of locks and keys. */
+class LockAndKeyRoutesTest {
+    private static final String NAMESPACE = "/v1/namespaces/default";
+
+    private final RestServerFixture rest = RestServerFixture.open();
+    private final TopicWaiters waiters = rest.node.log.waiters();
+
+    LockAndKeyRoutesTest() throws Exception {
+        rest.node.applyAsOperator();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        rest.close();
+    }
+
+    @Test
+    void aLongPollEndsWhenItsClientDisconnects() throws Exception {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), rest.port())) {
+            String request = "GET " + NAMESPACE + "/locks/watch?name=a HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> waiters.size() == 1);
+        }
+
+        // The poll would time out after 10 s.
+        await().atMost(Duration.ofSeconds(8)).until(() -> waiters.size() == 0);
+    }
+
+    @Test
+    void aRequestThatJoinedTheQueueButCannotWaitIsNotReportedAsNotApplied() throws Exception {
+        rest.ok(acquire());
+        for (int i = 0; i < TopicWaiters.MAX_WAITERS; i++) {
+            assertThat(waiters.await("127.0.0.1", ChangeTopic.sessions("other")))
+                    .isPresent();
+        }
+
+        assertThat(acquire().body()).contains("INDETERMINATE");
+        assertThat(rest.node.log.views().current().locks().queue(new QualifiedName("default", "a")))
+                .hasSize(2);
+    }
+
+    @Test
+    void rejectsAPreconditionThatTheDeletionOfAKeyWouldIgnore() throws Exception {
+        var response = rest.send(rest.request(NAMESPACE + "/keys/value?key=a")
+                .header("if-match", "*")
+                .DELETE());
+
+        assertThat(rest.problem(response, 400, "INVALID_FIELD").toString()).contains("if_revision");
+    }
+
+    private HttpResponse<String> acquire() throws Exception {
+        String session = rest.ok(rest.send("POST", NAMESPACE + "/sessions", "{\"name\": \"a\"}"))
+                .at("/session/id")
+                .asText();
+        return rest.send(
+                "POST",
+                NAMESPACE + "/locks/acquire",
+                "{\"name\": \"a\", \"wait_millis\": 5000, \"session_id\": " + session + "}");
+    }
+}
