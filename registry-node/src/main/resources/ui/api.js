@@ -31,8 +31,12 @@ function segment(name) {
   return encodeURIComponent(name === '.' || name === '..' ? `${name} ` : name);
 }
 
+export function namespacePath(namespace) {
+  return `/v1/namespaces/${segment(namespace)}`;
+}
+
 export function servicePath(namespace, service) {
-  return `/v1/namespaces/${segment(namespace)}/services/${segment(service)}`;
+  return `${namespacePath(namespace)}/services/${segment(service)}`;
 }
 
 export function instancePath({namespace, service, instance_id: id}) {
@@ -43,7 +47,7 @@ export function instancePath({namespace, service, instance_id: id}) {
 export function overridePath({instance, service, zone}) {
   return instance ? `${instancePath(instance)}/override`
       : service ? `${servicePath(service.namespace, service.service)}/override`
-      : `/v1/namespaces/${segment(zone.namespace)}/zones/${segment(zone.zone)}/override`;
+      : `${namespacePath(zone.namespace)}/zones/${segment(zone.zone)}/override`;
 }
 
 /** Sends a request and returns the response. Throws ApiError unless the status is 2xx. */

@@ -1,6 +1,9 @@
 // The permissions of the user. Nodes enforce them and silently filter lists; the UI uses them only to explain why data is missing.
 import {state} from './state.js';
 
+/** The things that the rules of a verb name, if they are not services. */
+const SUBJECTS = {LOCK: 'locks and sessions', KV_READ: 'keys', KV_WRITE: 'keys'};
+
 export function callerName() {
   return state.caller?.names.join(', ') || 'anonymous';
 }
@@ -34,13 +37,13 @@ export function allowedServices(verb) {
   return patterns.includes('*') ? null : [...new Set(patterns)].sort();
 }
 
-/** Describes the permission that the user lacks on a service, or on all services of the current namespace. Returns '' if none is missing. */
+/** Describes the permission that the user lacks on a service, lock or key, or on all in the current namespace. Returns '' if none is missing. */
 export function missingPermission(verb, service) {
   const {namespace} = state.route;
   const patterns = allowedServices(verb);
   return patterns === null || patterns.some(pattern => service === undefined || covers(pattern, service))
       ? ''
-      : `${callerName()} lacks ${verb} on ${service === undefined ? `the services of namespace ${namespace}` : `${namespace}/${service}`}`;
+      : `${callerName()} lacks ${verb} on ${service === undefined ? `the ${SUBJECTS[verb] ?? 'services'} of namespace ${namespace}` : `${namespace}/${service}`}`;
 }
 
 function covers(pattern, name) {

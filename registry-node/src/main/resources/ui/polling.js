@@ -1,9 +1,10 @@
 // Polls the data that the watch does not deliver. A page polls only what it shows, and a hidden tab polls nothing.
-import {get, instancePath, servicePath} from './api.js';
+import {get, instancePath, namespacePath, servicePath} from './api.js';
 import {loadHistory} from './history.js';
 import {isAdmin, mayDiscover, missingPermission} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
-import {changed, resource, state, syncClock} from './state.js';
+import {PAGE_ROWS, changed, resource, state, syncClock} from './state.js';
+import {decodeValue} from './values.js';
 import {readableOrigins} from './watch.js';
 
 /** Maximum number of instances of a service whose remaining lease time is loaded. */
@@ -32,6 +33,9 @@ export function startPolling() {
   poll('search', 3_000, searchPath);
   poll('overrides', 2_000, ({page, namespace}) => page === 'overrides' && !missingPermission('OPERATE')
       && `/v1/overrides?${new URLSearchParams({namespace, page_size: 1000, 'read.consistency': 'local'})}`);
+  poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
+  poll('sessions', 2_000, ({page}) => page === 'sessions' && !missingPermission('LOCK') && lockListPath(page));
+  poll('keys', 2_000, ({page}) => page === 'keys' && !missingPermission('KV_READ') && lockListPath(page), loadKeys);
   poll('grants', 10_000, ({page}) => page === 'tokens' && isAdmin() && '/v1/grants', loadGrants);
   setInterval(() => document.hidden || changed(), 1_000); // updates relative times
 }
@@ -46,6 +50,13 @@ export function refresh() {
 export function searchPath({page, host}) {
   const query = page === 'host' ? `host:"${host}"` : page === 'search' ? state.filter.text.trim() : '';
   return query !== '' && catalogQuery('search', {q: query});
+}
+
+/** Returns the request path for the current page of "locks", "sessions" or "keys". */
+export function lockListPath(list) {
+  const {namespace, params: {after = ''}} = state.route;
+  const prefix = list === 'sessions' ? {} : {prefix: state.filter.text};
+  return `${namespacePath(namespace)}/${list}?${new URLSearchParams({...prefix, page_size: PAGE_ROWS, page_token: after, 'read.consistency': 'local'})}`;
 }
 
 function catalogQuery(name, params) {
@@ -66,6 +77,7 @@ function poll(name, intervalMillis, pathOf, load = path => get(state.connection.
       path,
       value: resource(name).path === path && !error.denied ? resource(name).value : null,
       error: error.text ?? String(error),
+      reason: error.reason,
     }));
     const now = performance.now();
     last.dueAt = now + Math.min(MAX_INTERVAL_MILLIS, Math.max(intervalMillis, result.error ? 0 : SLOWDOWN * (now - startedAt)));
@@ -150,6 +162,12 @@ async function loadGrants(path) {
     grants.push(...page.grants);
   } while (page.next_page_token !== '');
   return {grants, revision: Number(page.header.revision)};
+}
+
+/** Loads a page of keys, and decodes their values once instead of at every rendering. */
+async function loadKeys(path) {
+  const page = await get(state.connection.origin, path, 10_000);
+  return {...page, entries: page.entries.map(entry => ({...entry, ...decodeValue(entry.value)}))};
 }
 
 async function loadLeases() {

@@ -1,6 +1,6 @@
 // Parses and builds the URL fragments of the UI, such as #/services/default/payments/p1 and #/events/default?service=payments.
 
-const TOP_LEVEL_PAGES = ['cluster', 'services', 'hosts', 'search', 'overrides', 'events', 'tokens'];
+const TOP_LEVEL_PAGES = ['cluster', 'services', 'hosts', 'search', 'overrides', 'locks', 'sessions', 'keys', 'events', 'tokens'];
 
 /** Parses a URL fragment. The page is "notFound" if the fragment is invalid. */
 export function parseRoute(hash) {

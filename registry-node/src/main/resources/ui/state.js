@@ -25,7 +25,7 @@ export const state = {
   /** The last ListMembers response. */
   members: null,
   membersError: '',
-  /** The polled resources by name, each as {path, value, error}. */
+  /** The polled resources by name, each as {path, value, error}. A failed request also sets the `reason` of its error. */
   resources: {},
   /** The remaining lease times of the displayed service. */
   leases: {service: '', byId: new Map(), error: ''},

@@ -5,14 +5,16 @@ import {el} from '../dom.js';
 import {refresh} from '../polling.js';
 import {currentWith} from '../route.js';
 import {changed, originOf, state} from '../state.js';
+import {LOCK_FORMS} from './lock-forms.js';
 import {OVERRIDE_FORMS, toValues} from './override-forms.js';
 import {TOKEN_FORMS} from './token-forms.js';
 
 /**
  * The forms by name. A form has the texts `title`, `text` and `action`, and the functions `subject`, `fields` (optional), `submit` and
- * `success`, which receive its values. All values are strings, so that they fit into a URL.
+ * `success`, which receive its values. All values are strings, so that they fit into a URL. A form that does not change the catalog also
+ * has the function `revision`, which returns the revision to report from the response, or null.
  */
-const FORMS = {...OVERRIDE_FORMS, ...TOKEN_FORMS};
+const FORMS = {...OVERRIDE_FORMS, ...TOKEN_FORMS, ...LOCK_FORMS};
 
 let lastId = 0;
 let shownId = 0;
@@ -129,7 +131,8 @@ async function submit(dialog) {
   try {
     const response = await dialog.form.submit(values);
     state.writtenRevision = Number(response.header.revision);
-    state.toast = `${dialog.form.success(values, response)} (revision ${response.header.revision}).`;
+    const revision = dialog.form.revision ? dialog.form.revision(response) : response.header.revision;
+    state.toast = `${dialog.form.success(values, response)}${revision === null ? '' : ` (revision ${revision})`}.`;
     if (state.dialog === dialog) {
       state.dialog = null;
     }

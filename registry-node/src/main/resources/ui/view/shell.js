@@ -14,6 +14,7 @@ import {dialogView} from './dialog.js';
 import {eventsPage} from './events.js';
 import {hostPage, hostsPage} from './hosts.js';
 import {instancePage} from './instance.js';
+import {locksPage} from './locks.js';
 import {overridesPage} from './overrides.js';
 import {searchPage} from './search.js';
 import {servicePage} from './service.js';
@@ -29,6 +30,9 @@ const PAGES = {
   host: hostPage,
   search: searchPage,
   overrides: overridesPage,
+  locks: locksPage,
+  sessions: locksPage,
+  keys: locksPage,
   events: eventsPage,
   tokens: tokensPage,
   notFound: notFoundPage,
@@ -44,7 +48,8 @@ export function shell() {
       el.header({class: 'top'},
           el.a({class: 'brand', href: to('cluster')}, el.img({src: 'icon.svg', alt: '', width: 26, height: 26}), 'Service registry'),
           el.nav({'aria-label': 'Pages'}, link('cluster', 'Cluster'), link('services', 'Services', 'service', 'instance'), link('hosts', 'Hosts', 'host'),
-              link('search', 'Search'), link('overrides', 'Overrides'), link('events', 'Events'), link('tokens', 'Tokens')),
+              link('search', 'Search'), link('overrides', 'Overrides'), link('locks', 'Locks and keys', 'sessions', 'keys'),
+              link('events', 'Events'), link('tokens', 'Tokens')),
           connectionStatus(problem),
           userMenu(),
           themeButton()),

@@ -11,6 +11,9 @@ const VERBS = {
   REGISTER: 'Register, renew and deregister instances',
   OPERATE: 'Set status overrides and end self-preservation',
   ADMIN: 'Manage tokens and take backups. Requires * as the namespace and the service.',
+  LOCK: 'Use and read the locks and sessions with matching names',
+  KV_READ: 'Read and watch matching keys',
+  KV_WRITE: 'Write and delete matching keys',
 };
 const DAY_MILLIS = 86_400_000;
 const EXPIRIES = [['0', 'Never'], ...[1, 7, 30, 90, 365].map(days => [String(days * DAY_MILLIS), days === 1 ? 'In 1 day' : `In ${days} days`])];
@@ -89,5 +92,5 @@ function ruleFields(values, i) {
           el.input({type: 'checkbox', name: `${verb}${i}`, defaultChecked: values[`${verb}${i}`] === 'true'}), verb))),
       el.div({class: 'field-row'},
           field('Namespace', el.input({...pattern, name: `namespace${i}`, defaultValue: values[`namespace${i}`] ?? 'default'})),
-          field('Service', el.input({...pattern, name: `service${i}`, defaultValue: values[`service${i}`] ?? ''}))));
+          field('Service, lock or key', el.input({...pattern, maxlength: 512, name: `service${i}`, defaultValue: values[`service${i}`] ?? ''}))));
 }

@@ -190,7 +190,7 @@ class OperatorTasksInABrowser {
         page.keyboard().press("Enter");
         page.getByText("Create token…").click();
         page.getByLabel("Name", exactly()).fill("deploy_bot");
-        page.getByLabel("Service", exactly()).fill("pay*");
+        page.getByLabel("Service, lock or key", exactly()).fill("pay*");
         page.getByLabel("Description").fill(note);
         page.getByLabel("Expires").selectOption("86400000");
         Locator create = page.getByRole(AriaRole.BUTTON, named("Create token"));

@@ -1,0 +1,287 @@
+package io.serviceregistry.node.boot;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static io.serviceregistry.node.boot.UiLocators.exactly;
+import static io.serviceregistry.node.boot.UiLocators.follow;
+import static io.serviceregistry.node.boot.UiLocators.named;
+import static io.serviceregistry.node.boot.UiLocators.row;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import com.microsoft.playwright.options.AriaRole;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.StringJoiner;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the page "Locks and keys" in a real browser, against one node that enforces access control. */
+@Tag("browser")
+class LocksAndKeysInABrowser {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String OPERATOR = AuthFixtures.token("root");
+    private static final String MARKUP = "<img src=x onerror=window.ran=1>";
+    private static final String API = "/v1/namespaces/default";
+
+    @TempDir
+    private static Path directory;
+
+    private static InProcessCluster nodes;
+    private static ClusterHttpClient http;
+    private static Chromium chromium;
+
+    @BeforeAll
+    static void start() throws Exception {
+        PlaywrightAssertions.setDefaultAssertionTimeout(TIMEOUT.toMillis());
+        Path operators = Files.writeString(directory.resolve("operators"), "root " + AuthFixtures.hash("root"));
+        String settings = "auth: {mode: closed, operators: %s}\nkv: {enabled: true}".formatted(operators);
+        nodes = new InProcessCluster(1, directory, InProcessCluster.QUICK_STOP + settings);
+        http = new ClusterHttpClient(nodes).withToken(OPERATOR);
+        chromium = new Chromium();
+        await().atMost(TIMEOUT).untilAsserted(() -> put("ready", "", ""));
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        chromium.close();
+        nodes.close();
+    }
+
+    /** The browser logs every rejected request, and these tests cause some. */
+    @AfterEach
+    void assertNoScriptErrors() {
+        List<String> errors = chromium.errors();
+        chromium.closePages();
+        assertThat(errors).allMatch(error -> error.startsWith("Failed to load resource"));
+    }
+
+    @Test
+    void closingTheSessionOfAHolderPassesItsLockToTheWaiter() throws Exception {
+        String holder = openSession("jobs/a");
+        String waiter = openSession("jobs/b");
+        String token = acquire(holder, MARKUP).get("token").asText();
+        acquire(waiter, "10.0.0.8:8080");
+
+        Page page = open("locks", OPERATOR);
+        assertThat(row(page, "jobs/leader").locator("td"))
+                .hasText(new String[] {"session " + holder, MARKUP, token, "1", "Close session…"});
+        assertNoMarkup(page);
+        Chromium.saveScreenshots(page, "locks");
+        page.getByRole(AriaRole.LINK, named("Sessions")).click();
+        row(page, "jobs/a").getByRole(AriaRole.BUTTON).click();
+        click(page, "Cancel");
+        Chromium.saveScreenshots(page, "sessions");
+        assertThat(http.ok("GET", "n1", API + "/locks/holder?name=jobs/leader", "")
+                        .at("/lock/session_id")
+                        .asText())
+                .isEqualTo(holder);
+
+        row(page, "jobs/a").getByRole(AriaRole.BUTTON).click();
+        click(page, "Close session");
+        assertThat(row(page, "jobs/a")).hasCount(0);
+        page.getByRole(AriaRole.LINK, named("Locks")).click();
+        assertThat(row(page, "jobs/leader")).containsText("session " + waiter + "10.0.0.8:8080");
+    }
+
+    @Test
+    void showsValuesAsTextAndMarksBinaryOnes() throws Exception {
+        put("show/" + MARKUP, base64(MARKUP), "");
+        put("show/bytes", "/wAB", "");
+        put("show/empty", "", "");
+        put("show/yaml", base64("name: Zoë\npool:\n  size: 8\n"), "");
+
+        Page page = open("keys", OPERATOR);
+        page.getByLabel("Prefix").fill("show/");
+        assertThat(page.locator("tbody th"))
+                .hasText(new String[] {"show/" + MARKUP, "show/bytes", "show/empty", "show/yaml"});
+        assertThat(row(page, "show/" + MARKUP).locator("td").first()).hasText(MARKUP);
+        assertThat(row(page, "show/bytes").locator("summary")).hasText("binary");
+        row(page, "show/yaml").locator("summary").click();
+        assertThat(row(page, "show/yaml").locator("pre")).isVisible();
+        assertThat(row(page, "show/yaml").locator("pre")).containsText("name: Zoë");
+        assertNoMarkup(page);
+        Chromium.saveScreenshots(page, "keys");
+        page.reload();
+        assertThat(page.getByLabel("Prefix")).hasValue("show/");
+    }
+
+    @Test
+    void changesKeysOnlyIfNoOtherClientHasChangedThem() throws Exception {
+        String key = "edit/a b&c+%";
+        Page page = open("keys?q=edit/", OPERATOR);
+        create(page, key, "één");
+        assertThat(row(page, key)).containsText("één");
+        create(page, key, "again");
+        assertThat(page.getByRole(AriaRole.ALERT)).hasText("The key already exists.");
+        click(page, "Cancel");
+
+        for (List<String> buttons : List.of(List.of("Edit", "Save"), List.of("Delete", "Delete key"))) {
+            String concurrent = "written during " + buttons.get(0);
+            click(page, buttons.get(0) + ' ' + key);
+            assertThat(page.getByRole(AriaRole.DIALOG)).isVisible();
+            put(key, base64(concurrent), "");
+            click(page, buttons.get(1));
+            assertThat(page.getByRole(AriaRole.ALERT)).containsText("was changed or deleted");
+            click(page, "Cancel");
+            assertThat(row(page, key)).containsText(concurrent);
+        }
+
+        click(page, "Edit " + key);
+        page.locator("textarea").fill("twee");
+        Chromium.saveScreenshots(page, "edit-key");
+        click(page, "Save");
+        assertThat(row(page, key)).containsText("twee");
+        click(page, "Delete " + key);
+        click(page, "Delete key");
+        assertThat(page.locator(".empty")).hasText("No keys match the prefix.");
+    }
+
+    @Test
+    void savingAnUnchangedValueKeepsItsBytesFlagsAndSession() throws Exception {
+        String session = openSession("owner");
+        List<String> values = List.of("/wAB", base64("\ufeffa\r\nb\r\n"), base64("a\r\nb\nc\r"), base64("\n a \n"));
+        for (int i = 0; i < values.size(); i++) {
+            put("same/" + i, values.get(i), ", \"flags\": \"18446744073709551615\", \"session_id\": " + session);
+        }
+
+        Page page = open("keys?q=same/", OPERATOR);
+        for (int i = 0; i < values.size(); i++) {
+            click(page, "Edit same/" + i);
+            click(page, "Save");
+            assertThat(page.locator(".toast")).containsText("Saved key same/" + i);
+
+            JsonNode entry =
+                    http.ok("GET", "n1", API + "/keys/value?key=same/" + i, "").get("entry");
+            assertThat(entry.get("value").asText()).isEqualTo(values.get(i));
+            assertThat(entry.get("flags").asText()).isEqualTo("18446744073709551615");
+            assertThat(entry.get("session_id").asText()).isEqualTo(session);
+        }
+    }
+
+    @Test
+    void pagesThroughMoreKeysThanOnePageHolds() throws Exception {
+        for (int batch = 0; batch < 3; batch++) {
+            StringJoiner writes = new StringJoiner(",", "{\"writes\": [", "]}");
+            for (int i = 0; i < 64; i++) {
+                writes.add("{\"key\": \"many/%d\"}".formatted(100 + 64 * batch + i));
+            }
+            http.ok("POST", "n1", "/v1/namespaces/paged/keys/transaction", writes.toString());
+            http.ok(
+                    "POST",
+                    "n1",
+                    "/v1/namespaces/paged/keys/transaction",
+                    writes.toString().replace("many", "more"));
+        }
+
+        Page page = open("keys/paged", OPERATOR);
+        assertThat(page.locator("tbody tr")).hasCount(200);
+        page.getByText("Next page").click();
+        assertThat(page.locator("tbody tr")).hasCount(184);
+        page.getByLabel("Prefix").fill("many/100");
+        assertThat(page.locator("tbody th")).hasText(new String[] {"many/100"});
+    }
+
+    @Test
+    void aTokenFromTheTokensPageCanReadOnlyItsKeys() throws Exception {
+        put("team/visible", "", "");
+        Page admin = open("tokens", OPERATOR);
+        click(admin, "Create token…");
+        admin.getByLabel("Name", exactly()).fill("team");
+        admin.getByLabel("Service, lock or key").fill("team/*");
+        assertThat(admin.locator(".verbs")).containsText("LOCKKV_READKV_WRITE");
+        admin.getByLabel("KV_READ").check();
+        click(admin, "Create token");
+
+        Page page = open("cluster", admin.getByLabel("New token").inputValue());
+        follow(page, "Locks and keys");
+        assertThat(page.locator(".denied"))
+                .containsText("token:team lacks LOCK on the locks and sessions of namespace default");
+        page.getByRole(AriaRole.LINK, named("Keys")).click();
+        assertThat(page.locator("tbody th")).hasText(new String[] {"team/visible"});
+        assertThat(page.locator("main")).containsText("has KV_READ only on team/*");
+        assertThat(page.locator("main")).containsText("Read-only: token:team lacks KV_WRITE");
+        assertThat(page.getByLabel("Edit team/visible")).isDisabled();
+    }
+
+    @Test
+    void explainsALowFeatureLevelAndADisabledStore(@TempDir Path other) throws Exception {
+        NodeTestHooks older = new NodeTestHooks() {
+            @Override
+            public int supportedLevel() {
+                return FeatureLevel.LOCKS - 1;
+            }
+        };
+        try (InProcessCluster old = new InProcessCluster(1, other, InProcessCluster.QUICK_STOP, id -> older)) {
+            Page page = chromium.open(old.http("n1") + "/ui/#/locks");
+            Locator notice = page.locator("section .notice");
+            assertThat(notice).containsText("Locks require feature level 7, but the cluster is at level 6");
+            page.getByRole(AriaRole.LINK, named("Keys")).click();
+            assertThat(notice).containsText("The key-value store is disabled on n1");
+            Chromium.saveScreenshots(page, "keys-disabled");
+            page.close();
+        }
+    }
+
+    private static Page open(String route, String token) {
+        Page page = chromium.open(nodes.http("n1") + "/ui/#/" + route);
+        page.locator("input[name=token]").fill(token);
+        page.keyboard().press("Enter");
+        assertThat(page.locator(".caller")).containsText("Sign out");
+        return page;
+    }
+
+    private static void click(Page page, String button) {
+        page.getByRole(AriaRole.BUTTON, named(button)).click();
+    }
+
+    private static void create(Page page, String key, String value) {
+        click(page, "Create key…");
+        page.getByLabel("Key in namespace default").fill(key);
+        page.locator("textarea").fill(value);
+        click(page, "Create key");
+    }
+
+    private static void assertNoMarkup(Page page) {
+        assertThat(page.locator("main img")).hasCount(0);
+        assertThat(page.evaluate("window.ran === undefined")).isEqualTo(true);
+    }
+
+    private static String openSession(String name) throws Exception {
+        String request = "{\"name\": \"%s\", \"ttl_millis\": 3600000}".formatted(name);
+        return http.ok("POST", "n1", API + "/sessions", request)
+                .at("/session/id")
+                .asText();
+    }
+
+    /** Requests the lock. If it is held, the session stays in its queue. */
+    private static JsonNode acquire(String session, String value) throws Exception {
+        return http.ok("POST", "n1", API + "/locks/acquire", """
+                {"name": "jobs/leader", "session_id": %s, "value": "%s", "wait_millis": 1}""".formatted(session, value));
+    }
+
+    private static void put(String key, String base64, String fields) throws Exception {
+        http.ok(
+                "PUT",
+                "n1",
+                API + "/keys/value",
+                "{\"key\": \"%s\", \"value\": \"%s\"%s}".formatted(key, base64, fields));
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+    }
+}
