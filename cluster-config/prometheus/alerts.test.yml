@@ -808,6 +808,38 @@ tests:
         exp_samples:
           - { labels: '{instance="n1"}', value: 1 }
 
+  - name: one key-value store nears its size limit and another its key limit, until keys are deleted
+    interval: 1m
+    input_series:
+      - series: 'registry_kv_size_bytes{job="registry-size", instance="n1"}'
+        values: '89+0x9 91+0x9 50+0x9'
+      - series: 'registry_kv_max_size_bytes{job="registry-size", instance="n1"}'
+        values: '100+0x29'
+      - series: 'registry_kv_keys{job="registry-size", instance="n1"}'
+        values: '1+0x29'
+      - series: 'registry_kv_max_keys{job="registry-size", instance="n1"}'
+        values: '100+0x29'
+      - series: 'registry_kv_size_bytes{job="registry-keys", instance="n1"}'
+        values: '1+0x29'
+      - series: 'registry_kv_max_size_bytes{job="registry-keys", instance="n1"}'
+        values: '100+0x29'
+      - series: 'registry_kv_keys{job="registry-keys", instance="n1"}'
+        values: '89+0x9 91+0x9 50+0x9'
+      - series: 'registry_kv_max_keys{job="registry-keys", instance="n1"}'
+        values: '100+0x29'
+    promql_expr_test:
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryKeyValueStoreNearlyFull"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryKeyValueStoreNearlyFull"})
+        eval_time: 16m
+        exp_samples:
+          - { labels: '{job="registry-size", alertstate="firing"}', value: 1 }
+          - { labels: '{job="registry-keys", alertstate="firing"}', value: 1 }
+      - expr: count by (job, alertstate) (ALERTS{alertname="RegistryKeyValueStoreNearlyFull"})
+        eval_time: 21m
+        exp_samples: []
+
   - name: the backups of n1 fail, n2 never took one, and n3 is on schedule
     interval: 1m
     input_series:

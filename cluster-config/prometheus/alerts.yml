@@ -218,6 +218,16 @@ groups:
           summary: The heap of {{ $labels.instance }} is more than 95% full
           description: Raise -Xmx before the node runs out of memory and exits with code 3.
 
+      - alert: RegistryKeyValueStoreNearlyFull
+        expr: >-
+          max by (job) (registry_kv_size_bytes / (registry_kv_max_size_bytes > 0)) > 0.9
+          or max by (job) (registry_kv_keys / (registry_kv_max_keys > 0)) > 0.9
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The key-value store is {{ $value | humanizePercentage }} full
+          description: Writes beyond a limit are rejected. Delete keys, or raise kv.max-size or kv.max-keys on every node.
+
       - alert: RegistryBackupOverdue
         expr: registry_backup_age_seconds > 2 * registry_backup_interval_seconds
         for: 15m
