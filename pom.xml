@@ -58,6 +58,7 @@
     <picocli.version>4.7.7</picocli.version>
     <preact.version>10.28.0</preact.version>
     <proto-google-common-protos.version>2.64.1</proto-google-common-protos.version>
+    <re2j.version>1.8</re2j.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.18</slf4j.version>
@@ -292,6 +293,11 @@
         <groupId>org.pcollections</groupId>
         <artifactId>pcollections</artifactId>
         <version>${pcollections.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

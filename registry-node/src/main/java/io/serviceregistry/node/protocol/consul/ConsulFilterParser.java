@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Parses Consul's {@code ?filter=} expressions. Supports {@code ==}, {@code !=}, {@code [not] in}, {@code [not] contains} and
+ * Parses Consul's {@code ?filter=} expressions. Supports {@code ==}, {@code !=}, {@code [not] in}, {@code [not] contains}, {@code [not] matches} and
  * {@code is [not] empty}, combined with {@code and}, {@code or}, {@code not} and parentheses. Anything else causes a {@link ConsulApiException}. A
  * selector that traverses a list matches if any element matches.
  */
@@ -49,6 +49,7 @@ final class ConsulFilterParser {
 
     private final List<String> tokens;
     private final Pattern selectors;
+    private final ConsulFilterRegexes regexes = new ConsulFilterRegexes();
     private int next;
 
     private ConsulFilterParser(String text, String selectors) {
@@ -118,7 +119,16 @@ final class ConsulFilterParser {
         }
         boolean is = accept("is");
         boolean wanted = !accept("not");
-        require(accept(is ? "empty" : "contains"), "==, !=, in, contains or is empty");
+        if (!is && accept("matches")) {
+            Predicate<String> regex = regexes.compile(value());
+            return field -> {
+                if (field.isContainerNode()) {
+                    throw ConsulApiException.invalid("Invalid filter: matches needs a string, and not a list or map");
+                }
+                return regex.test(field.asText()) == wanted;
+            };
+        }
+        require(accept(is ? "empty" : "contains"), "==, !=, in, contains, matches or is empty");
         if (is) {
             return field -> (field.isEmpty() && field.asText().isEmpty()) == wanted;
         }

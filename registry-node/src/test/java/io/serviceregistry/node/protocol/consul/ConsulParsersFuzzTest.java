@@ -49,6 +49,8 @@ class ConsulParsersFuzzTest {
                 "Service.Meta[\"x.y\"] == 1",
                 "Node.Meta.x != 1",
                 "Node.Meta is empty",
+                "Checks.Status matches \"^[[:alpha:]]{4}\\\\w\"",
+                "Node.Meta.x not matches `(a*)*b`",
                 "\"a\\u0020b\" in Service.Tags",
                 "Service.Connect.Native == false",
                 "Service.TaggedAddresses.wan.Port != 1",
@@ -63,8 +65,14 @@ class ConsulParsersFuzzTest {
                     .as(text)
                     .rejects(row);
         }
-        for (String text :
-                List.of("Service.ID matches a", "Service.ID == \"a", "Service.ID == a b", "(".repeat(9_000))) {
+        for (String text : List.of(
+                "Service.ID matches `(`",
+                "Service.ID matches `(((a{999}){999}){999}){999}`",
+                "Service.ID matches `a{999}\\Q\\E{999}\\Q\\E{999}`",
+                "Service.ID matches `a{600}` or Service.ID matches `a{600}`",
+                "Service.ID == \"a",
+                "Service.ID == a b",
+                "(".repeat(9_000))) {
             assertThatThrownBy(() -> ConsulFilterParser.parse(text, ConsulFilterParser.HEALTH_SELECTORS))
                     .isInstanceOf(ConsulApiException.class);
         }

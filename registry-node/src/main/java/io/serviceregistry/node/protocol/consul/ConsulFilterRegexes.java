@@ -1,0 +1,67 @@
+package io.serviceregistry.node.protocol.consul;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import java.util.function.Predicate;
+
+/**
+ * Compiles the regular expressions of one filter. Uses RE2/J, which has Go's syntax and matches in linear time, so that no expression can
+ * occupy a response thread by backtracking. Not thread-safe; the predicates are.
+ */
+final class ConsulFilterRegexes {
+
+    /** Maximum length of an expression, which also bounds its nesting. */
+    private static final int MAX_LENGTH = 256;
+
+    /** Maximum number of instructions of all expressions. The cost of matching one character grows with it. */
+    private static final int MAX_INSTRUCTIONS = 1_000;
+
+    /** A counted repetition. It can contain another one only if it follows a group, or a quotation that may be empty. */
+    private static final Pattern REPETITION = Pattern.compile("([)E])?\\{(?:\\d+,)?(\\d{1,9}),?}");
+
+    private int instructions;
+
+    /** Returns a predicate that is true if any part of a text matches. */
+    Predicate<String> compile(String regex) {
+        if (regex.length() > MAX_LENGTH || maxCopies(regex) > MAX_INSTRUCTIONS) {
+            throw tooLarge(regex);
+        }
+        try {
+            Pattern pattern = Pattern.compile(regex);
+            instructions += pattern.programSize();
+            if (instructions > MAX_INSTRUCTIONS) {
+                throw tooLarge(regex);
+            }
+            return text -> pattern.matcher(text).find();
+        } catch (PatternSyntaxException e) {
+            throw invalid(regex, "a regular expression in RE2 syntax: " + e.getDescription());
+        }
+    }
+
+    /** Returns an upper bound on how often compiling copies any part of the expression. RE2/J itself does not limit nested repetitions. */
+    private static double maxCopies(String regex) {
+        double ofGroups = 1;
+        double ofCharacter = 1;
+        for (Matcher found = REPETITION.matcher(regex); found.find(); ) {
+            int count = Math.max(1, Integer.parseInt(found.group(2)));
+            if (found.group(1) == null) {
+                ofCharacter = Math.max(ofCharacter, count);
+            } else {
+                ofGroups *= count;
+            }
+        }
+        return ofGroups * ofCharacter;
+    }
+
+    private static ConsulApiException tooLarge(String regex) {
+        return invalid(regex, "at most " + MAX_LENGTH + " characters, and fewer or shorter repetitions");
+    }
+
+    private static ConsulApiException invalid(String regex, String expected) {
+        return ConsulApiException.invalid(
+                "Invalid filter at " + MessageEscaper.quote(regex) + " (expected: " + expected + ')');
+    }
+}
