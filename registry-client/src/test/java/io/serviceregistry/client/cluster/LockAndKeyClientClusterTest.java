@@ -17,6 +17,7 @@ import io.serviceregistry.client.lock.LockHolder;
 import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.client.lock.SessionSummary;
+import io.serviceregistry.node.boot.EmbeddedRegistry;
 import io.serviceregistry.node.testkit.Shared;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -131,7 +132,7 @@ class LockAndKeyClientClusterTest {
                         .closeTimeout(Duration.ofMillis(100))
                         .build();
                 LeaderElection first = remote.locks(namespace)
-                        .campaign(JOB.withValue("a").withTtl(Duration.ofSeconds(4)), recording("a", events));
+                        .campaign(JOB.withValue("a").withTtl(Duration.ofSeconds(6)), recording("a", events));
                 LockWatch observer = locks.watch(JOB.name(), holder -> {})) {
             await().until(first::isLeader);
             try (LeaderElection second = locks.campaign(JOB.withValue("b"), recording("b", events))) {
@@ -208,6 +209,29 @@ class LockAndKeyClientClusterTest {
         }
     }
 
+    @Test
+    void watchReportsTheDifferenceIfTheClusterIsRebuilt() {
+        List<String> deletions = new CopyOnWriteArrayList<>();
+        kv.put("old", "1");
+        try (EmbeddedRegistry rebuilt = EmbeddedRegistry.start();
+                RegistryClient writer = RegistryClient.builder()
+                        .addresses(rebuilt.address())
+                        .callDeadline(WAIT_TIMEOUT)
+                        .build();
+                PartitionableTcpProxy link = proxyTo(cluster.nodes().ids().get(0));
+                RegistryClient watcher = RegistryClient.builder()
+                        .addresses("127.0.0.1:" + link.address().getPort())
+                        .learnMembers(false)
+                        .callDeadline(WAIT_TIMEOUT)
+                        .build();
+                KeyWatch watch = watcher.kv(namespace).watch("", (written, deleted) -> deletions.addAll(deleted))) {
+            writer.kv(namespace).put("new", "2");
+            link.retarget(socketAddress(rebuilt.address()));
+            await().untilAsserted(() -> assertThat(deletions).containsExactly("old"));
+            assertThat(watch.entries()).containsOnlyKeys("new");
+        }
+    }
+
     private RegistryClient.Builder connect() {
         return RegistryClient.builder()
                 .addresses(cluster.nodes().addresses())
@@ -220,7 +244,11 @@ class LockAndKeyClientClusterTest {
     }
 
     private InetSocketAddress address(String node) {
-        String[] hostAndPort = cluster.nodes().address(node).split(":", -1);
+        return socketAddress(cluster.nodes().address(node));
+    }
+
+    private static InetSocketAddress socketAddress(String address) {
+        String[] hostAndPort = address.split(":", -1);
         return new InetSocketAddress(hostAndPort[0], Integer.parseInt(hostAndPort[1]));
     }
 
