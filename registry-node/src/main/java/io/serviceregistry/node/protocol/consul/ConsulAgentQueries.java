@@ -40,11 +40,13 @@ record ConsulAgentQueries(
         BlockingQueryWaiters waiters,
         DeferredCheckOutputs outputs) {
     CompletableFuture<HttpResponse> services(ConsulRequest call) {
+        boolean consulOnly = call.parameter("registered-through").equals("consul");
         Predicate<JsonNode> filter = ConsulFilterParser.parse(call, ConsulFilterParser.SERVICE_SELECTORS);
         return respondByField(
                 call,
                 "ID",
                 authorized -> servicesOfNode(call, authorized)
+                        .filter(listing -> !consulOnly || listing.followsNode())
                         .map(listing -> jsonBuilder.service(authorized.catalog(), listing))
                         .filter(filter));
     }

@@ -105,9 +105,11 @@ record ConsulHeartbeatHandler(
             }
             return completedFuture(true);
         }
-        boolean due = authorized.readView().state().timeMillis()
-                        - listing.view().instance().modifiedAtMillis()
-                >= OUTPUT_INTERVAL_MILLIS;
+        // The first output is stored at once, because it explains a check that has been failing from the start.
+        boolean due = check.output().isEmpty()
+                || authorized.readView().state().timeMillis()
+                                - listing.view().instance().modifiedAtMillis()
+                        >= OUTPUT_INTERVAL_MILLIS;
         if (check.status() == status && (!due || check.output().equals(output))) {
             deferred.put(listing, call.name(), check.output(), output);
             return completedFuture(true);
