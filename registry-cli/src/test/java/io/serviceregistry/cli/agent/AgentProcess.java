@@ -9,16 +9,31 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Runs {@code registryctl agent} as a process in its own folder, and calls its API. */
-final class AgentProcess {
+public final class AgentProcess {
     private static final String TOKEN = "a-secret-of-this-test";
 
     final Path folder;
-    final Process process;
+    public final Process process;
     private int port;
 
     AgentProcess(Path folder, String registry, String drain) throws IOException {
+        this(
+                folder,
+                List.of(
+                        "--address=" + registry,
+                        "--config=.",
+                        "--drain=" + drain,
+                        "--state-file=state",
+                        "--api-port=0",
+                        "--api-token-file=token",
+                        "--docker-socket=docker.sock"));
+    }
+
+    /** Starts an agent with options that make it read files and serve exactly one API. */
+    public AgentProcess(Path folder, List<String> options) throws IOException {
         this.folder = Files.createDirectories(folder);
         Files.writeString(folder.resolve("token"), TOKEN + "\r\n");
         ProcessBuilder java = new ProcessBuilder(
@@ -28,14 +43,8 @@ final class AgentProcess {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName(),
-                "agent",
-                "--address=" + registry,
-                "--config=.",
-                "--drain=" + drain,
-                "--state-file=state",
-                "--api-port=0",
-                "--api-token-file=token",
-                "--docker-socket=docker.sock");
+                "agent");
+        java.command().addAll(options);
         java.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_"));
         java.environment().put("REGISTRY_SECRET", "not for commands");
         process = java.directory(folder.toFile())
@@ -60,9 +69,10 @@ final class AgentProcess {
         return call(request, "Host: localhost\r\nAuthorization: Bearer " + TOKEN, body);
     }
 
-    String call(String request, String headers, String body) throws IOException {
+    public String call(String request, String headers, String body) throws IOException {
         if (port == 0) {
-            awaitLog("Read .");
+            awaitLog("Read ");
+            awaitLog("API at ");
             port = Integer.parseInt(
                     Files.readString(folder.resolve("log")).replaceFirst("(?s).*API at \\S+:(\\d+).*", "$1"));
         }

@@ -1,8 +1,10 @@
 package io.serviceregistry.cli.command;
 
+import static io.serviceregistry.cli.agent.TestProcesses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.serviceregistry.cli.agent.AgentProcess;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.testkit.RecordingTerminal;
 import io.serviceregistry.cli.time.SystemCliClock;
@@ -10,6 +12,7 @@ import io.serviceregistry.client.Token;
 import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.boot.Node;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +48,7 @@ class AccessCommandsClusterTest {
         Files.writeString(
                 folder.resolve("operators"), "\uFEFF# of Notepad, without an end of line", StandardCharsets.UTF_16LE);
         run(0, "token new ana --out ~/ana.token --operators ~/operators");
-        List<Integer> ports = FreePorts.find(3);
+        List<Integer> ports = FreePorts.find(4);
         address = "127.0.0.1:" + ports.get(0);
         String yaml = """
                 cluster:
@@ -54,7 +57,8 @@ class AccessCommandsClusterTest {
                 node: {id: n1, data-dir: "~/data"}
                 tls: {mode: required, cert: "~/certs/n1/node.pem", key: "~/certs/n1/node.key", ca: "~/certs/ca.pem"}
                 auth: {operators: "~/operators"}
-                """.formatted(address, ports.get(1), ports.get(2));
+                consul: {enabled: true, port: %d}
+                """.formatted(address, ports.get(1), ports.get(2), ports.get(3));
         node = Node.start(
                 NodeConfigLoader.parse(yaml.replace("~", folder.toString()), Map.of()), new RecordingFaultHandler());
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> run(0, "access close" + ANA));
@@ -97,6 +101,44 @@ class AccessCommandsClusterTest {
                 .isEqualTo("""
                 {"names":["spiffe://prod/workload/orders"],"rules":["discover:*/*"],"access":"closed"}
                 """);
+    }
+
+    @Test
+    @LongForm
+    void theConsulAgentPassesTokensOnAndDoesNotLendItsCertificate() throws IOException {
+        run(0, "certs client ~/certs host");
+        run(0, "grant set spiffe://prod/workload/host --allow register:*" + ANA);
+        run(0, "token create shop --allow register:shop --out ~/shop.token" + ANA);
+        String anonymous = "Host: localhost";
+        String shop = anonymous + "\r\nX-Consul-Token: "
+                + Files.readString(folder.resolve("shop.token")).strip();
+        Files.writeString(folder.resolve("db.hcl"), "service { name = \"db\" }");
+        AgentProcess agent = new AgentProcess(
+                folder.resolve("agent"),
+                List.of(("--address=" + address
+                                + " --ca=../certs/ca.pem --cert=../certs/host/client.pem --key=../certs/host/client.key"
+                                + " --consul-config=../db.hcl --consul-node=host --consul-port=0 --consul-data-dir=data")
+                        .split(" ")));
+        try {
+            eventually().untilAsserted(() -> run(0, "instance db host/db" + ANA));
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(agent.call("PUT /v1/agent/service/register", shop, "{'Name': 'shop'}"))
+                                    .startsWith("200"));
+
+            eventually()
+                    .untilAsserted(() -> assertThat(List.of(
+                                    agent.call("GET /v1/catalog/service/db", anonymous, ""),
+                                    agent.call("PUT /v1/agent/service/deregister/shop", anonymous, ""),
+                                    agent.call("PUT /v1/agent/service/deregister/db", shop, ""),
+                                    agent.call("PUT /v1/agent/service/register", shop, "{'Name': 'shop', 'ID': 'db'}"),
+                                    agent.call("PUT /v1/agent/leave", shop, "")))
+                            .allMatch(response -> response.startsWith("403")));
+            run(0, "instance db host/db" + ANA);
+            run(0, "instance shop host/shop" + ANA);
+        } finally {
+            agent.process.destroyForcibly().onExit().join();
+        }
     }
 
     @Test

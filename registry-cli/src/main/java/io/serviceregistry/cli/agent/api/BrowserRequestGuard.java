@@ -15,13 +15,20 @@ import org.jspecify.annotations.Nullable;
  * or {@code Sec-Fetch-Site}, which scripts cannot remove. A browser too old for {@code Sec-Fetch-Site} can send a GET, but the page cannot
  * read the response. Changes need PUT or DELETE, which require a CORS preflight.
  */
-final class BrowserRequestGuard {
+public final class BrowserRequestGuard {
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]+)?");
 
     private final @Nullable String token;
 
     BrowserRequestGuard(@Nullable String token) {
         this.token = token;
+    }
+
+    /** Returns why a request may come from a web page, or empty if it does not. */
+    public static Optional<String> findBrowserEvidence(HttpHeaders headers) {
+        return new BrowserRequestGuard(null)
+                .findRejection(headers)
+                .map(rejection -> rejection.body().path("message").asText());
     }
 
     Optional<AgentResponse> findRejection(HttpHeaders headers) {

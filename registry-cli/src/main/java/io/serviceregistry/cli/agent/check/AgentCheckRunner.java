@@ -6,6 +6,7 @@ import io.serviceregistry.checks.HealthCheckEngine;
 import io.serviceregistry.checks.HealthProber;
 import io.serviceregistry.checks.PeriodicHealthCheck;
 import io.serviceregistry.checks.ProbeResult;
+import io.serviceregistry.checks.ProbeSchedule;
 import io.serviceregistry.checks.ProbeStatus;
 import io.serviceregistry.cli.agent.definition.CheckDefinition;
 import io.serviceregistry.cli.agent.definition.CheckKind;
@@ -48,7 +49,7 @@ public final class AgentCheckRunner implements AutoCloseable {
     }
 
     /** Starts a health check with the given initial status, and returns an action that stops it. */
-    Runnable start(CheckDefinition check, CheckStatus status, Consumer<ProbeResult> listener) {
+    public Runnable start(CheckDefinition check, CheckStatus status, Consumer<ProbeResult> listener) {
         Function<HealthProber, PeriodicHealthCheck> run =
                 prober -> engine.start(prober, check.schedule(), ProbeStatus.valueOf(status.name()), listener);
         CheckKind kind = check.kind();
@@ -77,6 +78,11 @@ public final class AgentCheckRunner implements AutoCloseable {
             listener.accept(known.result());
         }
         return () -> {}; // nothing to stop
+    }
+
+    /** Starts a health check that uses the caller's prober, and returns an action that stops it. */
+    public Runnable start(HealthProber prober, ProbeSchedule schedule, Consumer<ProbeResult> listener) {
+        return engine.start(prober, schedule, ProbeStatus.CRITICAL, listener)::close;
     }
 
     @Override

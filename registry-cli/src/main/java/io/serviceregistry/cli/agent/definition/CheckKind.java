@@ -25,6 +25,9 @@ public sealed interface CheckKind {
     /** A check that mirrors the health of another instance or, if the id is empty, of the healthiest instance of a service. */
     record Alias(InstanceKey aliased) implements CheckKind {}
 
+    /** A check that mirrors the health of a Consul service or, if the id is empty, of a Consul node. An empty node is the agent's own. */
+    record ConsulAlias(String node, String serviceId) implements CheckKind {}
+
     /** A check whose result is part of the definition, such as the result of a container's HEALTHCHECK. */
     record FixedResult(ProbeResult result) implements CheckKind {}
 

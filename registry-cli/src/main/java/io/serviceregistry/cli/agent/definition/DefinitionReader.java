@@ -34,7 +34,7 @@ public final class DefinitionReader {
     public static final int MAX_INSTANCES = 10_000;
 
     static final String FORMAT_HINT =
-            "services: [{service: web, endpoint: \"http://10.0.0.7:80\"}]; docs/guides/migrate.md shows how to convert Consul's files";
+            "services: [{service: web, endpoint: \"http://10.0.0.7:80\"}]; Consul's files need --consul-config, see docs/guides/migrate.md";
 
     static final int MAX_SHORT_NAME = 64;
     private static final int MAX_URI = 2_048;

@@ -38,6 +38,11 @@ public final class YamlOrJsonParser {
         return read(JSON, text, line -> location, new DefinitionLinter());
     }
 
+    /** Parses the JSON text of a file, whatever its name. */
+    public static YamlValue json(Path file, String text) {
+        return read(JSON, text, line -> file + ":" + line, new DefinitionLinter());
+    }
+
     /** Parses a definition file. A .json file needs the JSON parser, because the YAML parser rejects indentation with tabs. */
     static YamlValue ofFile(Path file, String text, DefinitionLinter linter) {
         boolean json = file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
@@ -75,7 +80,7 @@ public final class YamlOrJsonParser {
     /**
      * Returns a hint if the text has an invisible character that the parsers reject, as in text copied from a web page or word processor.
      */
-    private static String invisibleCharacter(String text) {
+    public static String invisibleCharacter(String text) {
         Matcher found = Pattern.compile("[\\p{Cf}\\p{Z}&&[^ ]]").matcher(text);
         return found.find()
                 ? "; line %d has the invisible character U+%04X"

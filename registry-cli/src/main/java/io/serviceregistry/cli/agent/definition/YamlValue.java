@@ -47,23 +47,32 @@ public final class YamlValue {
         return new YamlValue(location, key, Shape.TEXT, text, List.of());
     }
 
-    String location() {
+    public static YamlValue ofList(String location, String key, List<YamlValue> items) {
+        return new YamlValue(location, key, Shape.LIST, "", items);
+    }
+
+    /** Creates a mapping. Unlike in YAML and JSON, several of its values may have the same key. */
+    public static YamlValue ofMapping(String location, String key, List<YamlValue> values) {
+        return new YamlValue(location, key, Shape.PAIRS, "", values);
+    }
+
+    public String location() {
         return location;
     }
 
-    String key() {
+    public String key() {
         return key;
     }
 
-    boolean isList() {
+    public boolean isList() {
         return shape == Shape.LIST;
     }
 
-    boolean isNull() {
+    public boolean isNull() {
         return shape == Shape.NOTHING;
     }
 
-    boolean isText() {
+    public boolean isText() {
         return shape == Shape.TEXT || isNull();
     }
 
@@ -93,7 +102,7 @@ public final class YamlValue {
     }
 
     /** Returns the items of a list or the values of a mapping. */
-    List<YamlValue> children() {
+    public List<YamlValue> children() {
         return children;
     }
 
@@ -142,7 +151,7 @@ public final class YamlValue {
         return text().strip().toLowerCase(Locale.ROOT);
     }
 
-    boolean flag() {
+    public boolean flag() {
         return switch (keyword()) {
             case "true", "yes", "on" -> true;
             case "false", "no", "off" -> false;
@@ -161,11 +170,11 @@ public final class YamlValue {
     }
 
     /** Returns the items of a list. Any other value is treated as a list with one item. */
-    List<YamlValue> list(int max) {
+    public List<YamlValue> list(int max) {
         return isList() ? atMost(max) : List.of(this);
     }
 
-    List<YamlValue> pairs(int max) {
+    public List<YamlValue> pairs(int max) {
         if (shape == Shape.TEXT) { // do not quote the text: it may be a header with a token, or an unrelated file
             throw new DefinitionException(location, key + ": a single value (expected: keys and values)");
         }
@@ -183,7 +192,7 @@ public final class YamlValue {
         return children;
     }
 
-    DefinitionException invalid(String expected) {
+    public DefinitionException invalid(String expected) {
         String found = switch (shape) {
             case NOTHING -> "nothing";
             case TEXT -> "'" + shortened(SecretRedactor.value(text)) + "'";

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of the {@code agent} command. The logic is in {@link AgentRunner}, because every command loads this class. */
@@ -71,6 +72,9 @@ public final class AgentCommand extends CliCommand {
                     + " registry.service. Default: disabled.")
     @Nullable
     Path dockerSocket;
+
+    @Mixin
+    ConsulAgentArguments consul = new ConsulAgentArguments();
 
     @Override
     protected void execute() throws InterruptedException {

@@ -58,10 +58,17 @@ final class AgentRunner {
         checkOptions();
         DefinitionFileWatcher files = options.config == null ? null : new DefinitionFileWatcher(options.config);
         String token = options.apiTokenFile == null ? null : token(options.apiTokenFile);
-        if (files != null && options.validate) {
-            return validate(files.definitions(), files.warnings());
+        ConsulAgentRunner consul = options.consul.isEnabled() ? new ConsulAgentRunner(session, options.consul) : null;
+        if (options.validate) {
+            if (consul != null) {
+                consul.printSummary();
+            }
+            return files == null ? CliExitCode.OK.number() : validate(files.definitions(), files.warnings());
         }
-        SignalHandlers.handleHangUp(() -> log("Ignoring SIGHUP: definition files are reloaded automatically"));
+        SignalHandlers.handleHangUp(
+                consul == null
+                        ? () -> log("Ignoring SIGHUP: definition files are reloaded automatically")
+                        : consul::reload);
         SignalHandlers.handle("USR1", () -> restarting = true);
         // Must be set before the first DNS lookup. By default the JVM caches results for 30 s and failures for 10 s,
         // which is too long for short-lived containers.
@@ -76,10 +83,17 @@ final class AgentRunner {
                 if (options.apiPort != null) {
                     log("API at http://127.0.0.1:" + api.listen(options.apiPort));
                 }
+                if (consul != null) {
+                    consul.start(client, checker, agent::shutDown, this::log);
+                }
                 serve(agent, files);
                 if (restarting) {
                     keepRegistered = true;
                     prepareRestart(agent);
+                }
+            } finally {
+                if (consul != null) {
+                    consul.stop(restarting);
                 }
             }
         } finally {
@@ -196,10 +210,16 @@ final class AgentRunner {
     private void checkOptions() {
         Path config = options.config;
         Integer port = options.apiPort;
-        require(config != null || !options.validate, "--validate needs --config");
+        boolean consul = options.consul.isEnabled();
         require(
-                config != null || port != null || options.dockerSocket != null,
-                "specify --config, --api-port or --docker-socket");
+                config != null || !options.consul.config.isEmpty() || !options.validate,
+                "--validate needs --config or --consul-config");
+        require(
+                consul || !(options.consul.localScripts || options.consul.remoteScripts),
+                "script check options need --consul");
+        require(
+                config != null || port != null || options.dockerSocket != null || consul,
+                "specify --config, --api-port, --docker-socket or --consul");
         require(config == null || !config.toString().isEmpty(), "--config is empty (expected: a file or folder)");
         require(
                 config == null || Files.isRegularFile(config) || Files.isDirectory(config),
@@ -233,7 +253,7 @@ final class AgentRunner {
         }
     }
 
-    private static void require(boolean condition, String error) {
+    static void require(boolean condition, String error) {
         if (!condition) {
             throw new CliException(CliExitCode.USAGE, "USAGE", error);
         }

@@ -107,6 +107,17 @@ public final class CliInvocationContext {
         return context.variable("USER").orElse("");
     }
 
+    /** Returns the directory for state that outlives the process: the one that systemd provides, or else the user's. */
+    public Path stateDirectory() {
+        return context.variable("STATE_DIRECTORY")
+                .map(directories -> Path.of(directories.split(":", 2)[0]))
+                .orElseGet(() -> context.variable("XDG_STATE_HOME")
+                        .map(Path::of)
+                        .orElse(Path.of(
+                                context.variable("HOME").orElse(System.getProperty("user.home")), ".local", "state"))
+                        .resolve("service-registry"));
+    }
+
     /** Returns the user's {@code LC_ALL}, or empty if it is not set. */
     public Optional<String> locale() {
         return context.variable("LC_ALL");

@@ -25,6 +25,12 @@ class AgentCommandTest {
         --validate | 2 | needs --config
         --drain 1s | 2 | specify --config
         --api-port 0 --state-file ~/absent/state | 2 | a writable folder
+        --validate --consul-config ~/web.hcl --enable-local-script-checks --consul-node a | 0 | Consul node a; services: 1, checks: 1
+        --validate --consul-config ~/web.hcl | 2 | script checks are disabled
+        --consul-config ~/absent | 2 | no such file or folder
+        --consul-node a/b | 2 | node name 'a/b'
+        --consul-servers n1 | 2 | HOST:PORT
+        --api-port 0 --enable-script-checks | 2 | need --consul
         --api-port 70000 | 2 | 0 to 65535
         --api-port 0 --api-token-file ~/bad.yaml | 2 | one word
         """)
@@ -32,6 +38,9 @@ class AgentCommandTest {
             throws IOException {
         Files.writeString(folder.resolve("good.yaml"), "services:\n- {service: web, id: 1}");
         Files.writeString(folder.resolve("bad.yaml"), "services:\n- service: db");
+        Files.writeString(
+                folder.resolve("web.hcl"),
+                "service { name = \"web\", check { args = [\"true\"], interval = \"1s\" } }");
         RecordingTerminal printed = new RecordingTerminal();
         String[] words = Stream.of(("agent " + options).split(" "))
                 .map(word -> word.replace("~", folder.toString()))

@@ -1,0 +1,297 @@
+package io.serviceregistry.cli.agent.consul;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.cli.agent.check.AgentCheckRunner;
+import io.serviceregistry.cli.agent.consul.config.ConsulAgentConfig;
+import io.serviceregistry.cli.agent.consul.upstream.AgentIdentity;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
+import io.serviceregistry.cli.agent.consul.upstream.UpstreamNodeFinder;
+import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.CheckStatus;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Runs the agent's Consul node. Three threads block independently of each other: one changes the local state and writes it to the catalog,
+ * one sends heartbeats, and one finds the registry's nodes. Thread-safe.
+ */
+public final class ConsulAgent {
+    private static final long TICK_MILLIS = 100;
+    /** Interval at which the results of TTL checks are saved. Registrations are saved before they are acknowledged. */
+    private static final long SAVE_MILLIS = 1_000;
+
+    private static final long FIND_RETRY_MILLIS = 2_000;
+    private static final long FIND_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+    /** The catalog is compared with the local state once in this many TTLs of the node. */
+    private static final int TTLS_PER_COMPARISON = 3;
+
+    private final ScheduledExecutorService syncThread = thread("consul-sync");
+    private final ScheduledExecutorService heartbeatThread = thread("consul-heartbeat");
+    private final ScheduledExecutorService finderThread = thread("consul-members");
+    private final CompletableFuture<Boolean> firstHeartbeat = new CompletableFuture<>();
+    private final AtomicBoolean unsaved = new AtomicBoolean();
+
+    private final ConsulAgentOptions options;
+    private final AgentIdentity identity;
+    private final CliClock clock;
+    private final Consumer<String> log;
+    private final LocalConsulState state;
+    private final ConsulAgentStateFile stateFile;
+    private final ConsulCatalogWriter catalog;
+    private final ConsulAntiEntropy antiEntropy;
+    private final ConsulAgentWrites writes;
+    private final ConsulNodeHeartbeat heartbeat;
+    private volatile ConsulAgentConfig config;
+    private volatile String address = "";
+    private volatile boolean stopping;
+
+    private int heartbeatStatus; // confined to the heartbeat thread
+    private long nextFindNanos; // confined to the finder thread
+
+    public ConsulAgent(
+            ConsulAgentOptions options,
+            ConsulAgentConfig config,
+            ConsulUpstream upstream,
+            AgentCheckRunner checks,
+            CliClock clock,
+            Consumer<String> log) {
+        this.options = options;
+        this.config = config;
+        this.identity = upstream.identity();
+        this.clock = clock;
+        this.log = log;
+        this.nextFindNanos = clock.monotonicNanos();
+        state = new LocalConsulState(checks, upstream, upstream.consulNode(), clock);
+        stateFile = new ConsulAgentStateFile(
+                options.dataDirectory().resolve("consul-node-" + state.node() + ".json"), clock);
+        catalog = new ConsulCatalogWriter(upstream, log);
+        antiEntropy =
+                new ConsulAntiEntropy(state, catalog, clock, options.ttl().multipliedBy(TTLS_PER_COMPARISON), log);
+        writes = new ConsulAgentWrites(
+                state, catalog, antiEntropy, identity, options.remoteScripts() || config.remoteScripts());
+        heartbeat = new ConsulNodeHeartbeat(upstream, options.ttl());
+    }
+
+    /**
+     * Loads the definitions and the saved state, and starts the threads. Writes wait until then.
+     *
+     * @throws IOException if the state file is damaged or cannot be written
+     */
+    public void start(UpstreamNodeFinder finder) throws IOException {
+        try {
+            Files.createDirectories(options.dataDirectory());
+            apply(config);
+            stateFile.restore(state, options.remoteScripts() || config.remoteScripts(), log);
+            writes.define(config); // a check in a file may belong to a restored service
+            stateFile.save(state);
+        } catch (IOException e) {
+            throw new IOException(
+                    stateFile + ": "
+                            + (e instanceof FileSystemException ? e.getClass().getSimpleName() : e.getMessage()),
+                    e);
+        }
+        every(finderThread, FIND_RETRY_MILLIS, () -> findNodes(finder));
+        // Queued behind the first search, which determines the default address.
+        finderThread.execute(
+                () -> every(heartbeatThread, heartbeat.interval().toMillis(), () -> sendHeartbeat(finder)));
+        every(syncThread, TICK_MILLIS, this::tick);
+        every(syncThread, SAVE_MILLIS, this::saveIfChanged);
+    }
+
+    public ConsulAgentReads reads() {
+        return new ConsulAgentReads(state, identity);
+    }
+
+    /** Returns true if the registry accepts the agent's heartbeats, or if the first one is still pending. */
+    public boolean mayReachRegistry() {
+        return !firstHeartbeat.isDone() || catalog.isAvailable();
+    }
+
+    /** Returns the credential of a request, which has the default token if it brings none. */
+    public ConsulCredential credential(String token) {
+        return ConsulCredential.ofCaller(token.isEmpty() ? config.defaultToken() : token);
+    }
+
+    /** Runs a change on the sync thread, and saves the state before the future completes. */
+    public CompletableFuture<ConsulReply> write(Consumer<ConsulAgentWrites> change) {
+        return onSyncThread(() -> {
+            change.accept(writes);
+            antiEntropy.sync();
+            try {
+                stateFile.save(state);
+                return ConsulReply.OK;
+            } catch (IOException e) {
+                unsaved.set(true);
+                return new ConsulReply(
+                        500, "The change is in effect, but cannot be saved in " + stateFile + ": " + e.getMessage());
+            }
+        });
+    }
+
+    /** Updates a TTL check. The owner's report of an unchanged status is recorded at once, however busy the registry is. */
+    public CompletableFuture<ConsulReply> report(
+            String checkId, CheckStatus status, String output, ConsulCredential caller) {
+        Optional<LocalConsulCheck> unchanged = state.findCheck(checkId)
+                .filter(check -> check.isTtl()
+                        && check.result().status() == status
+                        && identity.areSame(state.ownerOf(check), caller));
+        if (unchanged.isPresent()) {
+            unchanged.get().report(new LocalConsulCheck.Result(status, output), caller);
+            unsaved.set(true);
+            return CompletableFuture.completedFuture(ConsulReply.OK);
+        }
+        return onSyncThread(() -> {
+            writes.report(checkId, status, output, caller);
+            unsaved.set(true);
+            return ConsulReply.OK;
+        });
+    }
+
+    /** Reads the configuration files again. If one is invalid, nothing changes. */
+    public CompletableFuture<ConsulReply> reload() {
+        return write(unused -> {
+            try {
+                apply(options.readConfig());
+            } catch (DefinitionException e) {
+                log.accept("Keeping the previous Consul configuration: " + e.getMessage());
+                throw new ConsulRequestException(500, "Failed to reload the configuration: " + e.getMessage());
+            }
+        });
+    }
+
+    /** Removes the node and its services from the catalog for good, if the caller has the permission. The saved state remains. */
+    public CompletableFuture<ConsulReply> leave(ConsulCredential caller) {
+        return onSyncThread(() -> {
+            ConsulReply reply = heartbeat.leave(caller);
+            stopping |= reply.isOk();
+            return reply;
+        });
+    }
+
+    /** Stops the agent. Unless it restarts, the node leaves the catalog as {@code leave_on_terminate} says. */
+    public void stop(boolean restarts) {
+        stopping = true;
+        finderThread.shutdown();
+        heartbeatThread.shutdown();
+        CompletableFuture.runAsync(
+                        () -> {
+                            saveIfChanged();
+                            if (restarts) {
+                                var unused = heartbeat.send(config, address); // gives the next process a full TTL
+                            } else if (config.leaveOnTerminate()) {
+                                ConsulReply reply = heartbeat.leave(ConsulCredential.AGENT);
+                                log.accept("Consul node " + state.node()
+                                        + (reply.isOk() ? " has left" : " could not leave: " + reply));
+                            }
+                        },
+                        syncThread)
+                .completeOnTimeout(null, restarts ? 3 : 10, TimeUnit.SECONDS)
+                .join();
+        syncThread.shutdown();
+    }
+
+    private void apply(ConsulAgentConfig next) {
+        config = next;
+        writes.define(next);
+        if (!options.configPaths().isEmpty()) {
+            next.warnings().forEach(warning -> log.accept("warning: " + warning));
+            log.accept("Read the Consul configuration; services: "
+                    + next.services().size() + ", checks: " + next.checks().size());
+        }
+    }
+
+    /** Runs a task once the first heartbeat has shown whether the registry is available. */
+    private CompletableFuture<ConsulReply> onSyncThread(Supplier<ConsulReply> task) {
+        return firstHeartbeat.thenApplyAsync(
+                sent -> {
+                    try {
+                        return stopping ? new ConsulReply(500, "The agent is stopping") : task.get();
+                    } catch (ConsulRequestException e) {
+                        return e.toReply();
+                    }
+                },
+                syncThread);
+    }
+
+    private void tick() {
+        for (LocalConsulCheck check : state.checks()) {
+            if (check.isCriticalTooLong()) {
+                state.findService(check.definition.serviceId()).ifPresent(service -> {
+                    log.accept("Deregistering service " + service.id() + ", because " + check.definition
+                            + " has been critical for too long");
+                    writes.remove(service);
+                    unsaved.set(true);
+                });
+            }
+        }
+        antiEntropy.sync();
+    }
+
+    private void saveIfChanged() {
+        try {
+            if (unsaved.getAndSet(false)) {
+                stateFile.save(state);
+            }
+        } catch (IOException e) {
+            log.accept("Cannot write " + stateFile + ": " + e.getMessage());
+        }
+    }
+
+    private void sendHeartbeat(UpstreamNodeFinder finder) {
+        String configured = options.address().isEmpty() ? config.address() : options.address();
+        address = configured.isEmpty() ? finder.localAddress() : configured;
+        identity.reloadToken();
+        heartbeat.send(config, address).ifPresent(reply -> {
+            if (!catalog.isAvailable()) {
+                antiEntropy.requestComparison();
+            }
+            catalog.setAvailable(reply.isOk());
+            if (reply.status() != heartbeatStatus) {
+                log.accept("Consul node " + state.node()
+                        + (reply.isOk() ? " is registered" : " cannot send its heartbeat: " + reply));
+            }
+            heartbeatStatus = reply.status();
+            firstHeartbeat.complete(true);
+        });
+    }
+
+    private void findNodes(UpstreamNodeFinder finder) {
+        if (!catalog.isAvailable() || clock.monotonicNanos() - nextFindNanos >= 0) {
+            boolean complete = finder.refresh();
+            nextFindNanos = clock.monotonicNanos() + FIND_INTERVAL_NANOS / (complete ? 1 : 10);
+        }
+    }
+
+    private void every(ScheduledExecutorService thread, long millis, Runnable task) {
+        Runnable guarded = () -> {
+            try {
+                if (!stopping) {
+                    task.run();
+                }
+            } catch (RuntimeException e) { // an uncaught exception would cancel the periodic task
+                if (!stopping) {
+                    log.accept("Unexpected error on the thread "
+                            + Thread.currentThread().getName() + ": " + e);
+                }
+            }
+        };
+        var unused = thread.scheduleWithFixedDelay(guarded, 0, millis, TimeUnit.MILLISECONDS);
+    }
+
+    private static ScheduledExecutorService thread(String name) {
+        return Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory(name, true));
+    }
+}

@@ -1,0 +1,326 @@
+package io.serviceregistry.cli.agent.consul;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
+import io.serviceregistry.cli.time.CliClock;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the registry's catalog in line with the {@link LocalConsulState}, like Consul's anti-entropy. It tracks which entries the catalog
+ * is known to have, writes the others, and periodically reads the catalog to find what was lost or left behind. Blocks, and is confined to
+ * the sync thread, except for {@link #requestComparison}.
+ */
+final class ConsulAntiEntropy {
+    /** Minimum interval between reports that change only the output of a check, like Consul's {@code check_update_interval}. */
+    private static final long OUTPUT_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
+    /** Maximum interval between reports, well within the TTL with which checks are registered. */
+    private static final long REFRESH_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
+
+    private static final long RETRY_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
+    /** The result of a check in the catalog, and when the agent last wrote it. */
+    private record Reported(String status, String output, long atNanos) {}
+
+    private final LocalConsulState state;
+    private final ConsulCatalogWriter catalog;
+    private final CliClock clock;
+    private final long compareIntervalNanos;
+    private final Consumer<String> log;
+
+    // What the catalog is known to have. An entry that is missing here, or differs, is written again.
+    private final Map<String, ObjectNode> services = new HashMap<>();
+    private final Map<String, AgentCheckDefinition> checks = new HashMap<>();
+    private final Map<String, Reported> reported = new HashMap<>();
+    /** The ids of the services in maintenance, and an empty string for the node. */
+    private final Set<String> inMaintenance = new HashSet<>();
+
+    /** The owners of entries that were removed locally, which may be the only ones that can remove them from the catalog. */
+    private final Set<ConsulCredential> formerOwners = new HashSet<>();
+    /** The writes that the registry has rejected. They are not repeated before the next comparison. */
+    private final Set<String> rejected = new HashSet<>();
+
+    private final Map<String, String> loggedErrors = new HashMap<>();
+    private final AtomicBoolean comparisonRequested = new AtomicBoolean(true);
+    private long comparedNanos;
+    private long pausedUntilNanos;
+
+    ConsulAntiEntropy(
+            LocalConsulState state,
+            ConsulCatalogWriter catalog,
+            CliClock clock,
+            Duration compareInterval,
+            Consumer<String> log) {
+        this.state = state;
+        this.catalog = catalog;
+        this.clock = clock;
+        this.compareIntervalNanos = compareInterval.toNanos();
+        this.log = log;
+        this.pausedUntilNanos = clock.monotonicNanos();
+    }
+
+    void requestComparison() {
+        comparisonRequested.set(true);
+    }
+
+    /** Notes that an entry was removed locally, and may remain in the catalog. */
+    void onRemoved(ConsulCredential owner) {
+        if (formerOwners.size() < LocalConsulState.MAX_ENTRIES) {
+            formerOwners.add(owner);
+        }
+        requestComparison();
+    }
+
+    /** Notes that the catalog has a service with exactly these checks. Their status there may be an earlier one. */
+    void onRegistered(LocalConsulService service, Collection<LocalConsulCheck> ofService) {
+        services.put(service.id(), service.json());
+        ofService.forEach(this::onRegistered);
+        rejected.remove("service " + service.id());
+    }
+
+    void onRegistered(LocalConsulCheck check) {
+        checks.put(check.definition.id(), check.definition);
+        reported.remove(check.definition.id());
+        rejected.remove("check " + check.definition.id());
+    }
+
+    void onReported(String checkId, LocalConsulCheck.Result result) {
+        reported.put(checkId, new Reported(result.statusName(), result.output(), clock.monotonicNanos()));
+    }
+
+    /** Returns true if the catalog is known to have a service with this id. */
+    private boolean hasService(String id) {
+        return services.containsKey(id);
+    }
+
+    /** Forgets that the catalog has a service, so that it is written again if the local state has it. */
+    void forgetService(String id) {
+        services.remove(id);
+        inMaintenance.remove(id);
+    }
+
+    /** Writes all local changes to the catalog, unless the registry is unavailable. */
+    void sync() {
+        if (!catalog.isAvailable() || clock.monotonicNanos() - pausedUntilNanos < 0) {
+            return;
+        }
+        if (comparisonRequested.getAndSet(false) || clock.monotonicNanos() - comparedNanos >= compareIntervalNanos) {
+            comparedNanos = clock.monotonicNanos();
+            compare();
+        }
+        // Results come first, so that a registration that keeps failing does not delay them.
+        for (LocalConsulCheck check : state.checks()) {
+            if (check.definition.serviceId().isEmpty() || hasService(check.definition.serviceId())) {
+                syncResult(check, state.ownerOf(check));
+            }
+        }
+        Map<String, List<LocalConsulCheck>> byService =
+                state.checks().stream().collect(Collectors.groupingBy(check -> check.definition.serviceId()));
+        syncMaintenance("", state.nodeMaintenance(), ConsulCredential.AGENT);
+        for (LocalConsulCheck check : byService.getOrDefault("", List.of())) {
+            if (!isRegistered(check)
+                    && write("check " + check.definition.id(), () -> catalog.registerNodeCheck(check, check.owner))) {
+                onRegistered(check);
+                syncResult(check, check.owner);
+            }
+        }
+        for (LocalConsulService service : state.services()) {
+            List<LocalConsulCheck> ofService = byService.getOrDefault(service.id(), List.of());
+            boolean current = service.json().equals(services.get(service.id()))
+                    && ofService.stream().allMatch(this::isRegistered);
+            if (!current
+                    && write("service " + service.id(), () -> catalog.register(service, ofService, service.owner()))) {
+                onRegistered(service, ofService);
+                ofService.forEach(check -> syncResult(check, service.owner()));
+            }
+            if (hasService(service.id())) {
+                syncMaintenance(service.id(), service.maintenance(), service.owner());
+            }
+        }
+    }
+
+    private boolean isRegistered(LocalConsulCheck check) {
+        return check.definition.equals(checks.get(check.definition.id()));
+    }
+
+    /** Only ever enables maintenance, because an operator's status override in the registry also appears as maintenance. */
+    private void syncMaintenance(String serviceId, @Nullable String reason, ConsulCredential owner) {
+        if (reason != null
+                && !inMaintenance.contains(serviceId)
+                && write(
+                        "the maintenance mode of " + (serviceId.isEmpty() ? "the node" : serviceId),
+                        () -> catalog.setMaintenance(serviceId, reason, owner))) {
+            inMaintenance.add(serviceId);
+        }
+    }
+
+    private void syncResult(LocalConsulCheck check, ConsulCredential owner) {
+        String id = check.definition.id();
+        LocalConsulCheck.Result result = check.result();
+        Reported last = reported.get(id);
+        long ageNanos = last == null ? 0 : clock.monotonicNanos() - last.atNanos();
+        boolean due = last == null
+                || !last.status().equals(result.statusName())
+                || ageNanos >= (last.output().equals(result.output()) ? REFRESH_INTERVAL_NANOS : OUTPUT_INTERVAL_NANOS);
+        if (due
+                && check.isKnown()
+                && isRegistered(check)
+                && write("check " + id, () -> catalog.update(id, result, owner))) {
+            onReported(id, result);
+        }
+    }
+
+    private boolean write(String subject, Supplier<ConsulReply> write) {
+        if (rejected.contains(subject)) {
+            return false;
+        }
+        ConsulReply reply = write.get();
+        if (reply.isOk()) {
+            loggedErrors.remove(subject);
+        } else if (reply.status() == 429) {
+            pausedUntilNanos = clock.monotonicNanos() + RETRY_PAUSE_NANOS;
+        } else if (!reply.isUnavailable()) {
+            rejected.add(subject);
+            if (loggedErrors.size() >= LocalConsulState.MAX_ENTRIES) {
+                loggedErrors.clear();
+            }
+            boolean isNew = !reply.body().equals(loggedErrors.put(subject, reply.body()));
+            if (isNew && reply.status() == 404) {
+                requestComparison();
+            } else if (isNew) {
+                log.accept("The registry rejected " + subject + ": " + reply);
+            }
+        }
+        return reply.isOk();
+    }
+
+    /** Reads the node's entries in the catalog, forgets those that differ from the local state, and removes those that it lacks. */
+    private void compare() {
+        CatalogEntries found = new CatalogEntries();
+        found.read(ConsulCredential.AGENT);
+        formerOwners.forEach(found::read);
+        for (LocalConsulService service : state.services()) {
+            if (!found.services.containsKey(service.id())) {
+                found.read(service.owner()); // the agent may lack the permission to see the service
+            }
+        }
+        if (found.incomplete) {
+            pausedUntilNanos = clock.monotonicNanos() + RETRY_PAUSE_NANOS;
+            requestComparison();
+            return;
+        }
+        rejected.clear();
+        services.keySet().removeIf(id -> !matches(state.findService(id).orElse(null), found.services.get(id)));
+        checks.keySet()
+                .removeIf(id ->
+                        !found.checks.containsKey(id) || state.findCheck(id).isEmpty());
+        reported.keySet().retainAll(checks.keySet());
+        reported.replaceAll((id, last) -> {
+            JsonNode check = found.checks.getOrDefault(id, MissingNode.getInstance());
+            return new Reported(
+                    check.path("Status").asText(), check.path("Output").asText(), last.atNanos());
+        });
+        inMaintenance.removeIf(
+                id -> !found.checks.containsKey(id.isEmpty() ? "_node_maintenance" : "_service_maintenance:" + id));
+        removeUnknown(found);
+        if (catalog.isAvailable()) {
+            formerOwners.clear();
+        }
+    }
+
+    private boolean matches(@Nullable LocalConsulService local, @Nullable JsonNode remote) {
+        if (local == null || remote == null) {
+            return false;
+        }
+        ObjectNode json = local.json();
+        boolean sameTags = json.path("Tags").equals(remote.path("Tags"));
+        if (!sameTags && json.path("EnableTagOverride").asBoolean() && json.equals(services.get(local.id()))) {
+            state.put(local.withTags(remote.path("Tags")));
+        }
+        return sameTags
+                && local.name().equals(remote.path("Service").asText())
+                && json.path("Port").equals(remote.path("Port"));
+    }
+
+    private void removeUnknown(CatalogEntries found) {
+        found.readersOf.keySet().stream()
+                .filter(id -> state.findService(id).isEmpty())
+                .forEach(id -> write(
+                        "the removal of service " + id,
+                        () -> asAny(
+                                found.readersOf.getOrDefault(id, Set.of()), reader -> catalog.deregister(id, reader))));
+        found.checks.forEach((id, check) -> {
+            if (state.findCheck(id).isEmpty()
+                    && check.path("Type").asText().equals("ttl")
+                    && !id.equals("serfHealth")) {
+                String serviceId = check.path("ServiceID").asText();
+                if (serviceId.isEmpty()) {
+                    write(
+                            "the removal of check " + id,
+                            () -> asAny(found.readers, reader -> catalog.deregisterCheck(id, reader)));
+                } else {
+                    services.remove(serviceId);
+                }
+            }
+        });
+    }
+
+    /** Tries a write with each credential until the registry accepts one. */
+    private static ConsulReply asAny(Set<ConsulCredential> readers, Function<ConsulCredential, ConsulReply> write) {
+        ConsulReply reply = ConsulReply.OK;
+        for (ConsulCredential reader : readers) {
+            reply = write.apply(reader);
+            if (reply.isOk() || reply.isUnavailable()) {
+                break;
+            }
+        }
+        return reply;
+    }
+
+    /** The services and checks that the catalog has for the node, as far as the readers may see them. */
+    private final class CatalogEntries {
+        private final Map<String, JsonNode> services = new HashMap<>();
+        private final Map<String, JsonNode> checks = new HashMap<>();
+        private final Set<ConsulCredential> readers = new LinkedHashSet<>();
+        /** The readers that see each service. For any other, its deregistration would succeed without an effect. */
+        private final Map<String, Set<ConsulCredential>> readersOf = new HashMap<>();
+
+        private boolean incomplete;
+
+        void read(ConsulCredential reader) {
+            if (readers.add(reader)) {
+                // Instances of other APIs and of the bridge can share the node's name, and are not the agent's to
+                // remove.
+                read("agent/services?registered-through=consul", reader).forEachEntry((id, service) -> {
+                    services.put(id, service);
+                    readersOf
+                            .computeIfAbsent(id, absent -> new LinkedHashSet<>())
+                            .add(reader);
+                });
+                read("agent/checks", reader).forEachEntry(checks::put);
+            }
+        }
+
+        private JsonNode read(String path, ConsulCredential reader) {
+            ConsulReply reply = catalog.get(path, reader);
+            incomplete |= reply.isUnavailable();
+            return reply.findJson().orElse(MissingNode.getInstance());
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.serviceregistry.cli.agent.consul;
+
+import io.serviceregistry.checks.HealthProber;
+import io.serviceregistry.checks.ProbeSchedule;
+import io.serviceregistry.cli.agent.check.AgentCheckRunner;
+import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
+import io.serviceregistry.cli.agent.definition.CheckDefinition;
+import io.serviceregistry.cli.agent.definition.CheckKind;
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.CheckStatus;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The services and checks of the agent's Consul node, which are the source of truth for the catalog. A check runs while it is part of this
+ * state. Any thread may read; only the sync thread writes.
+ */
+final class LocalConsulState {
+    /** Maximum number of services, and of checks. Bounds the memory that local callers can use. */
+    static final int MAX_ENTRIES = 2_000;
+
+    private static final Duration ALIAS_INTERVAL = Duration.ofSeconds(2);
+
+    private final Map<String, LocalConsulService> services = new ConcurrentSkipListMap<>();
+    private final Map<String, LocalConsulCheck> checks = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final AgentCheckRunner runner;
+    private final ConsulUpstream upstream;
+    private final String node;
+    private final CliClock clock;
+    private volatile @Nullable String nodeMaintenance;
+
+    LocalConsulState(AgentCheckRunner runner, ConsulUpstream upstream, String node, CliClock clock) {
+        this.runner = runner;
+        this.upstream = upstream;
+        this.node = node;
+        this.clock = clock;
+    }
+
+    String node() {
+        return node;
+    }
+
+    List<LocalConsulService> services() {
+        return List.copyOf(services.values());
+    }
+
+    /** Returns all checks in the order in which they were first defined. */
+    List<LocalConsulCheck> checks() {
+        return List.copyOf(checks.values());
+    }
+
+    /** Returns the checks of a service, or of the node if the id is empty. */
+    List<LocalConsulCheck> checksOf(String serviceId) {
+        return checks().stream()
+                .filter(check -> check.definition.serviceId().equals(serviceId))
+                .toList();
+    }
+
+    Optional<LocalConsulService> findService(String id) {
+        return Optional.ofNullable(services.get(id));
+    }
+
+    Optional<LocalConsulCheck> findCheck(String id) {
+        return Optional.ofNullable(checks.get(id));
+    }
+
+    /** Returns the credential with which a check is reported: that of its service, or its own for a check of the node. */
+    ConsulCredential ownerOf(LocalConsulCheck check) {
+        return findService(check.definition.serviceId())
+                .map(LocalConsulService::owner)
+                .orElse(check.owner);
+    }
+
+    @Nullable
+    String nodeMaintenance() {
+        return nodeMaintenance;
+    }
+
+    void setNodeMaintenance(@Nullable String reason) {
+        nodeMaintenance = reason;
+    }
+
+    /** Returns a check that does not run yet, with the result of the check that it would replace. */
+    LocalConsulCheck prepare(AgentCheckDefinition definition, ConsulCredential owner, boolean fromFile) {
+        LocalConsulCheck check = new LocalConsulCheck(definition, owner, fromFile, clock);
+        findCheck(definition.id()).ifPresent(check::inherit);
+        return check;
+    }
+
+    void put(LocalConsulService service) {
+        services.put(service.id(), service);
+    }
+
+    void put(LocalConsulCheck check) {
+        LocalConsulCheck previous = checks.put(check.definition.id(), check);
+        if (previous != null) {
+            previous.stop();
+        }
+        AgentCheckDefinition definition = check.definition;
+        if (definition.kind() instanceof CheckKind.ConsulAlias alias) {
+            HealthProber prober = new ConsulAliasProber(
+                    upstream,
+                    alias.node().isEmpty() ? node : alias.node(),
+                    alias.serviceId(),
+                    definition.id(),
+                    check.owner);
+            // The request times out first, so that an outage of the registry is not a failed probe.
+            check.start(listener ->
+                    runner.start(prober, new ProbeSchedule(ALIAS_INTERVAL, Duration.ofMinutes(5), 1, 1), listener));
+        } else {
+            check.start(listener -> runner.start(
+                    new CheckDefinition(
+                            definition.id(), definition.kind(), definition.schedule(), CheckStatus.CRITICAL),
+                    CheckStatus.CRITICAL,
+                    listener));
+        }
+    }
+
+    void removeService(String id) {
+        checksOf(id).forEach(this::remove);
+        services.remove(id);
+    }
+
+    void remove(LocalConsulCheck check) {
+        checks.remove(check.definition.id());
+        check.stop();
+    }
+}

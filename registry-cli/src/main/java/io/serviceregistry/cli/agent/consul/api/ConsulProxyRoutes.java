@@ -1,0 +1,255 @@
+package io.serviceregistry.cli.agent.consul.api;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import io.serviceregistry.cli.agent.api.BrowserRequestGuard;
+import io.serviceregistry.cli.agent.consul.ConsulAgent;
+import io.serviceregistry.cli.agent.consul.ConsulAgentReads;
+import io.serviceregistry.cli.agent.consul.ConsulRequestException;
+import io.serviceregistry.cli.agent.consul.config.AgentCheckDefinition;
+import io.serviceregistry.cli.agent.consul.config.AgentServiceDefinition;
+import io.serviceregistry.cli.agent.consul.config.ConsulFields;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulCredential;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulReply;
+import io.serviceregistry.cli.agent.consul.upstream.ConsulUpstream;
+import io.serviceregistry.cli.agent.consul.upstream.UpstreamRequest;
+import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.client.CheckStatus;
+import java.net.URLDecoder;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Serves the requests that change the agent's own services and checks, and forwards the rest of the Consul API to the registry. */
+final class ConsulProxyRoutes {
+    /** The paths of the Consul API. A node's port may also serve the REST API, which the agent must not expose. */
+    private static final Pattern CONSUL_PATH = Pattern.compile(
+            "/v1/(agent|catalog|health|status/(leader|peers)|kv|session|txn|event|connect|acl|config|query|coordinate|operator|snapshot|discovery-chain)(/.*)?");
+
+    private static final Pattern LOCAL_WRITE =
+            Pattern.compile("/v1/agent/(?:(service/register|check/register|maintenance|reload|leave|heartbeat)/?"
+                    + "|(service/(?:deregister|maintenance)|check/(?:deregister|pass|warn|fail|update))(?:/+(.*))?)");
+    /** The writes that python-consul 0.7 sends as GET. */
+    private static final Pattern LEGACY_GET = Pattern.compile("service/deregister|check/(deregister|pass|warn|fail)");
+
+    private static final Pattern DOT_SEGMENT = Pattern.compile("(?i)/(\\.|%2e){2}(/|%2f|$)");
+    private static final List<String> FORWARDED_HEADERS =
+            List.of("Accept", "Cache-Control", "Content-Type", "User-Agent");
+    /** The registry's limit for a registration. */
+    private static final int MAX_DEFINITION_BYTES = 64 << 10;
+    /** Longer than the 10 s after which a node reports a timeout itself. */
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
+
+    private final ConsulAgent agent;
+    private final ConsulUpstream upstream;
+    private final Runnable onLeave;
+
+    ConsulProxyRoutes(ConsulAgent agent, ConsulUpstream upstream, Runnable onLeave) {
+        this.agent = agent;
+        this.upstream = upstream;
+        this.onLeave = onLeave;
+    }
+
+    void serve(HttpRequest request, byte[] body, ConsulProxyConnection connection) {
+        try {
+            route(request, body, connection);
+        } catch (ConsulRequestException e) {
+            connection.respond(e.toReply());
+        } catch (DefinitionException e) {
+            connection.respond(new ConsulReply(400, e.getMessage().replaceFirst("^request: ", "")));
+        } catch (IllegalArgumentException e) { // its message quotes the query, which may contain a token
+            connection.respond(new ConsulReply(400, "Malformed percent-encoding or Authorization header"));
+        }
+    }
+
+    private void route(HttpRequest request, byte[] body, ConsulProxyConnection connection) {
+        HttpHeaders headers = request.headers();
+        BrowserRequestGuard.findBrowserEvidence(headers).ifPresent(reason -> {
+            throw new ConsulRequestException(403, "Permission denied: " + reason);
+        });
+        if (headers.containsValue("Via", ConsulUpstream.VIA, false)) {
+            throw new ConsulRequestException(502, "This address belongs to an agent, not to a node of the registry");
+        }
+        String target = escape(request.uri()).replaceFirst("^/+v1/+", "/v1/");
+        String path = target.split("\\?", 2)[0];
+        if (!CONSUL_PATH.matcher(path).matches() || DOT_SEGMENT.matcher(path).find()) {
+            throw new ConsulRequestException(404, "No such path in the Consul API");
+        }
+        ConsulCredential caller = agent.credential(token(target, headers));
+        Matcher write = LOCAL_WRITE.matcher(path);
+        if (write.matches()) {
+            String operation = write.group(write.group(1) == null ? 2 : 1);
+            if (!request.method().equals(HttpMethod.PUT) && !isLegacyGet(request, operation)) {
+                throw new ConsulRequestException(405, "method " + request.method() + " not allowed");
+            }
+            String id = new QueryStringDecoder(Objects.requireNonNullElse(write.group(3), "")).path();
+            if (write.group(2) != null && id.isEmpty()) {
+                throw new ConsulRequestException(400, "Missing ID");
+            }
+            connection.respondWith(() -> write(operation, id, target, body, caller));
+            return;
+        }
+        HttpHeaders forwarded = new DefaultHttpHeaders();
+        FORWARDED_HEADERS.forEach(name -> forwarded.add(name, headers.getAll(name)));
+        UpstreamRequest upstreamRequest = new UpstreamRequest(
+                request.method(), target, forwarded, body, caller, ATTEMPT_TIMEOUT, ATTEMPT_TIMEOUT.multipliedBy(2));
+        if (request.method().equals(HttpMethod.GET)
+                && body.length == 0
+                && path.matches("/v1/agent/(services|checks)")) {
+            connection.respondWith(() -> list(path.endsWith("checks"), upstreamRequest));
+        } else {
+            connection.forward(upstream, upstreamRequest);
+        }
+    }
+
+    private CompletableFuture<ConsulReply> write(
+            String operation, String id, String target, byte[] body, ConsulCredential caller) {
+        return switch (operation) {
+            case "service/register" -> {
+                AgentServiceDefinition service = AgentServiceDefinition.read(fields(body));
+                boolean replace = findParameter(target, "replace-existing-checks")
+                        .filter(value -> !value.equals("false"))
+                        .isPresent();
+                yield agent.write(writes -> writes.register(service, replace, caller));
+            }
+            case "check/register" -> {
+                AgentCheckDefinition check = AgentCheckDefinition.read(fields(body));
+                yield agent.write(writes -> writes.registerCheck(check, caller));
+            }
+            case "service/deregister" -> agent.write(writes -> writes.deregister(id, caller));
+            case "check/deregister" -> agent.write(writes -> writes.deregisterCheck(id, caller));
+            case "check/pass" -> agent.report(id, CheckStatus.PASSING, parameter(target, "note"), caller);
+            case "check/warn" -> agent.report(id, CheckStatus.WARNING, parameter(target, "note"), caller);
+            case "check/fail" -> agent.report(id, CheckStatus.CRITICAL, parameter(target, "note"), caller);
+            case "check/update" -> {
+                ConsulFields update = fields(body);
+                CheckStatus status = update.find("status")
+                        .orElseThrow(() -> new ConsulRequestException(400, "Invalid check status: ''"))
+                        .status();
+                yield agent.report(id, status, update.text("output"), caller);
+            }
+            case "maintenance", "service/maintenance" -> {
+                String reason = isEnabled(parameter(target, "enable")) ? parameter(target, "reason") : null;
+                yield agent.write(writes -> writes.setMaintenance(id, reason, caller));
+            }
+            case "reload" -> agent.reload();
+            case "leave" ->
+                agent.leave(caller).thenApply(reply -> {
+                    if (reply.isOk()) {
+                        onLeave.run();
+                    }
+                    return reply;
+                });
+            default ->
+                throw new ConsulRequestException(
+                        403, "Permission denied: only the agent sends the heartbeats of its node");
+        };
+    }
+
+    /** Lists the node's services or checks. As in Consul, that works without the cluster, though then without a filter. */
+    private CompletableFuture<ConsulReply> list(boolean checks, UpstreamRequest request) {
+        ConsulAgentReads reads = agent.reads();
+        boolean filtered = !parameter(request.target(), "filter").isEmpty();
+        Supplier<ConsulReply> local =
+                () -> checks ? reads.ownChecks(request.credential()) : reads.ownServices(request.credential());
+        if (!filtered && !agent.mayReachRegistry()) {
+            return completedFuture(local.get());
+        }
+        return upstream.call(request).thenApply(reply -> {
+            if (reply.status() >= 500 && !filtered) {
+                return local.get();
+            }
+            return checks ? reads.withLocalResults(reply) : reply;
+        });
+    }
+
+    /** Returns true for a write by GET that no web page can have sent: a page cannot set the user agent without a preflight. */
+    private static boolean isLegacyGet(HttpRequest request, String operation) {
+        HttpHeaders headers = request.headers();
+        return request.method().equals(HttpMethod.GET)
+                && LEGACY_GET.matcher(operation).matches()
+                && headers.get("User-Agent", "").toLowerCase(Locale.ROOT).startsWith("python")
+                && Stream.of("Referer", "Sec-Fetch-Site", "Accept-Language").noneMatch(headers::contains);
+    }
+
+    /** Returns the caller's token from any of the places where the registry accepts one, or an empty string. */
+    private static String token(String target, HttpHeaders headers) {
+        String authorization = headers.get("Authorization", "").strip();
+        String explicit = Stream.of(parameter(target, "token"), headers.get("X-Consul-Token", ""))
+                .filter(token -> !token.isBlank())
+                .findFirst()
+                .orElse("");
+        if (!explicit.isEmpty()) {
+            return explicit.strip();
+        }
+        if (authorization.matches("(?i)Basic .*")) {
+            String pair = new String(
+                    Base64.getDecoder()
+                            .decode(authorization.substring("Basic ".length()).strip()),
+                    UTF_8);
+            return pair.substring(pair.indexOf(':') + 1);
+        }
+        return authorization.matches("(?i)Bearer .*")
+                ? authorization.substring("Bearer ".length()).strip()
+                : "";
+    }
+
+    private static boolean isEnabled(String value) {
+        if (!value.matches("(?i)true|false|[10tf]")) {
+            throw new ConsulRequestException(400, "Missing or invalid value for enable (expected: true or false)");
+        }
+        return value.matches("(?i)true|[1t]");
+    }
+
+    private static ConsulFields fields(byte[] body) {
+        if (body.length > MAX_DEFINITION_BYTES) {
+            throw new ConsulRequestException(
+                    413, "Request body too large, max size: " + MAX_DEFINITION_BYTES + " bytes");
+        }
+        if (!ByteBufUtil.isText(Unpooled.wrappedBuffer(body), UTF_8)) {
+            throw new ConsulRequestException(400, "Request decode failed: the body is not UTF-8");
+        }
+        return ConsulFields.ofRequest(new String(body, UTF_8).replaceFirst("^\uFEFF", ""));
+    }
+
+    private static String parameter(String target, String name) {
+        return findParameter(target, name).orElse("");
+    }
+
+    /** Decodes only the requested parameter, because the node accepts a stray percent sign in the others. */
+    private static Optional<String> findParameter(String target, String name) {
+        int query = target.indexOf('?');
+        return Stream.of(query < 0 ? new String[0] : target.substring(query + 1).split("&", -1))
+                .map(pair -> pair.split("=", 2))
+                .filter(pair -> pair[0].equals(name))
+                .findFirst()
+                .map(pair -> pair.length == 1
+                        ? ""
+                        : URLDecoder.decode(pair[1].replaceAll("%(?!\\p{XDigit}{2})", "%25"), UTF_8));
+    }
+
+    /** Percent-encodes the bytes of a request target that are not visible ASCII. Netty presents each byte as one character. */
+    private static String escape(String target) {
+        StringBuilder escaped = new StringBuilder();
+        target.chars()
+                .forEach(unit -> escaped.append(
+                        unit > ' ' && unit < 0x7F ? String.valueOf((char) unit) : "%%%02X".formatted(unit & 0xFF)));
+        return escaped.toString();
+    }
+}

@@ -1,0 +1,189 @@
+package io.serviceregistry.cli.agent.consul.config;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.serviceregistry.cli.agent.definition.DefinitionException;
+import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
+import io.serviceregistry.cli.agent.definition.YamlValue;
+import io.serviceregistry.cli.text.SecretRedactor;
+import io.serviceregistry.internal.GoDurationSyntax;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The fields of one object in a Consul file or request. Names ignore case and underscores, so that {@code service_id} equals {@code
+ * ServiceID}, and null means absent. An invalid value causes a {@link DefinitionException}. Not thread-safe.
+ */
+public final class ConsulFields {
+    /** Maximum number of fields of an object, and of items of a list. */
+    private static final int MAX_ITEMS = 10_000;
+
+    private static final String REQUEST = "request";
+
+    private final String location;
+    private final List<YamlValue> fields;
+    private final Set<String> read = new HashSet<>();
+
+    ConsulFields(YamlValue object) {
+        this(object.location(), object.pairs(MAX_ITEMS));
+    }
+
+    private ConsulFields(String location, List<YamlValue> fields) {
+        this.location = location;
+        this.fields = fields.stream().filter(field -> !field.isNull()).toList();
+    }
+
+    /** Parses the body of an API request, or the result of {@link #toJson}. */
+    public static ConsulFields ofRequest(String json) {
+        return new ConsulFields(YamlOrJsonParser.json(REQUEST, json));
+    }
+
+    /** Returns the value of a field that may have any of the names. If it is repeated, the last non-empty value applies. */
+    public Optional<YamlValue> find(String... names) {
+        return all(names).stream()
+                .filter(value -> !value.isText() || !value.text().isEmpty())
+                .reduce((first, second) -> second);
+    }
+
+    /** Returns the text of a field, or an empty string if it is absent. */
+    public String text(String... names) {
+        return find(names).map(YamlValue::text).orElse("");
+    }
+
+    boolean flag(String name) {
+        return find(name).map(YamlValue::flag).orElse(false);
+    }
+
+    /** Returns an integer field. The range 0 to 65535 covers all ports, weights and counts. */
+    int number(String name, int otherwise) {
+        return find(name).map(value -> value.number(0, 65_535)).orElse(otherwise);
+    }
+
+    /** Returns a duration field, or zero if it is absent. In a request, a bare number means nanoseconds, as in Go. */
+    Duration duration(String name) {
+        return find(name)
+                .map(value -> {
+                    String text = value.text().strip();
+                    boolean nanos = location.equals(REQUEST) && text.matches("[0-9]+");
+                    return GoDurationSyntax.parseMillis(nanos ? text + "ns" : text)
+                            .orElseThrow(() -> value.invalid("a duration such as 500ms, 10s or 1m30s"));
+                })
+                // Longer than any process runs, and still a valid number of nanoseconds.
+                .map(millis -> Duration.ofMillis(
+                        Math.min(millis, Duration.ofDays(36_500).toMillis())))
+                .orElse(Duration.ZERO);
+    }
+
+    /** Returns the items of a list field. A single value is one item, and a repeated field adds its items. */
+    List<YamlValue> items(String... names) {
+        return all(names).stream()
+                .flatMap(value -> value.list(MAX_ITEMS).stream())
+                .filter(item -> !item.isNull())
+                .toList();
+    }
+
+    List<String> texts(String... names) {
+        return items(names).stream().map(YamlValue::text).toList();
+    }
+
+    /** Returns each object of a field that is a block, a repeated block or a list. Omits those that have only empty values. */
+    List<ConsulFields> objects(String... names) {
+        return items(names).stream()
+                .filter(ConsulFields::isSet)
+                .map(ConsulFields::new)
+                .toList();
+    }
+
+    /** Returns the object of a field. Repeated blocks are merged. */
+    ConsulFields object(String name) {
+        return new ConsulFields(
+                location,
+                items(name).stream()
+                        .flatMap(each -> each.pairs(MAX_ITEMS).stream())
+                        .toList());
+    }
+
+    /** Returns all fields by their exact names, for an object whose names are data. */
+    Map<String, YamlValue> entries() {
+        Map<String, YamlValue> entries = new TreeMap<>();
+        fields.forEach(field -> entries.put(field.key(), field));
+        return entries;
+    }
+
+    /** Returns true if the field has a value other than empty, zero or false. Clients send all fields that they know, mostly empty. */
+    boolean has(String... names) {
+        return all(names).stream().anyMatch(ConsulFields::isSet);
+    }
+
+    /** Returns the fields that have a value and were not requested by any method. */
+    List<YamlValue> unread() {
+        return fields.stream()
+                .filter(field -> !read.contains(normalize(field.key())) && isSet(field))
+                .toList();
+    }
+
+    /** Throws if a field was neither read nor listed as an argument, because its author assumes that it takes effect. */
+    void rejectUnread(String... ignored) {
+        Stream.of(ignored).map(ConsulFields::normalize).forEach(read::add);
+        for (YamlValue field : unread()) {
+            // Clients that are written for Consul Enterprise send these two.
+            if (!(normalize(field.key()).matches("namespace|partition")
+                    && field.text().equals("default"))) {
+                throw new DefinitionException(
+                        field.location(),
+                        "the key " + SecretRedactor.key(field.key()) + " is unknown or not supported");
+            }
+        }
+    }
+
+    DefinitionException error(String message) {
+        return new DefinitionException(location, message);
+    }
+
+    /** Returns the object as JSON in which every scalar is a string. */
+    String toJson() {
+        return toJson(YamlValue.ofMapping(location, "", fields)).toString();
+    }
+
+    private static JsonNode toJson(YamlValue value) {
+        if (value.isText()) {
+            return value.isNull() ? NullNode.getInstance() : TextNode.valueOf(value.text());
+        }
+        if (value.isList()) {
+            return JsonNodeFactory.instance
+                    .arrayNode()
+                    .addAll(value.children().stream().map(ConsulFields::toJson).toList());
+        }
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        value.children().forEach(field -> json.set(field.key(), toJson(field)));
+        return json;
+    }
+
+    private List<YamlValue> all(String... names) {
+        List<String> wanted = Stream.of(names).map(ConsulFields::normalize).toList();
+        read.addAll(wanted);
+        return fields.stream()
+                .filter(field -> wanted.contains(normalize(field.key())))
+                .toList();
+    }
+
+    private static boolean isSet(YamlValue value) {
+        return value.isText()
+                ? !value.text().matches("|0s?|false")
+                : value.children().stream().anyMatch(ConsulFields::isSet);
+    }
+
+    private static String normalize(String name) {
+        return name.replace("_", "").toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,322 @@
+package io.serviceregistry.cli.agent;
+
+import static io.serviceregistry.cli.agent.TestProcesses.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.node.boot.FreePorts;
+import io.serviceregistry.node.boot.Node;
+import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests an agent process in place of a Consul agent, against three real nodes of which n1 and n2 serve the Consul API. */
+@Timeout(240)
+@EnabledOnOs(OS.LINUX)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsulAgentClusterTest {
+    private static final int FAULTS = Order.DEFAULT + 1;
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Node[] NODES = new Node[3];
+
+    @TempDir
+    private static Path folder;
+
+    /** Four ports for each node, and the dedicated Consul port of n1. */
+    private static List<Integer> ports;
+
+    private static AgentProcess agent;
+
+    @BeforeAll
+    static void start() throws Exception {
+        ports = FreePorts.find(13);
+        Files.createDirectories(folder.resolve("agent/consul.d"));
+        write("exit-code", "0");
+        write(
+                "consul.d/consul.hcl",
+                "node_name = 'host-1'\nnode_meta { rack = 'r1' }\nadvertise_addr = '192.0.2.7'\nenable_local_script_checks = true");
+        write(
+                "consul.d/db.hcl",
+                "service { name = 'db', port = 5432, check { args = ['sh', '-c', 'echo ran; exit $(cat exit-code)'], interval = '1s' } }");
+        write(
+                "consul.d/disk.json",
+                "{'check': {'name': 'disk', 'args': ['true'], 'interval': '1m'}, 'service': {'name': 'plain'}}");
+        startAgent();
+        List<FutureTask<Node>> starts = Stream.of(0, 1, 2)
+                .map(index -> inBackground(() -> startNode(index)))
+                .toList();
+        for (FutureTask<Node> start : starts) {
+            start.get();
+        }
+        awaitChecks("plain", "disk=passing serfHealth=passing");
+    }
+
+    @AfterAll
+    static void stop() {
+        agent.process.destroyForcibly().onExit().join();
+        Stream.of(NODES).parallel().forEach(Node::stop);
+    }
+
+    @Test
+    void theFilesDescribeTheNodeAndAScriptDecidesTheStatus() throws Exception {
+        awaitChecks("db", "disk=passing serfHealth=passing service:db=passing");
+        eventually()
+                .untilAsserted(() -> assertThat(call("GET /v1/catalog/service/db", ""))
+                        .contains("'Node':'host-1'", "'Address':'192.0.2.7'", "'rack':'r1'", "'ServicePort':5432"));
+        assertThat(call("GET /v1/agent/checks", "")).contains("'Type':'script'", "'Output':'ran'");
+        eventually()
+                .untilAsserted(
+                        () -> assertThat(direct("GET", "health/checks/db", "")).contains("\"ran\""));
+
+        write("exit-code", "1");
+        awaitChecks("db", "disk=passing serfHealth=passing service:db=warning");
+        write("exit-code", "2");
+        awaitChecks("db", "disk=passing serfHealth=passing service:db=critical");
+    }
+
+    @Test
+    void aReloadAppliesAllFilesOrNone() throws Exception {
+        write("consul.d/new.json", "{'Service': {'Name': 'new', 'Check': {'AliasService': 'plain'}}}");
+        write("consul.d/typo.hcl", "service { name = 'typo'\n prot = 1 }");
+        assertThat(call("PUT /v1/agent/reload", "")).startsWith("500").contains("typo.hcl:2: the key prot");
+        awaitChecks("new", "");
+
+        Files.delete(folder.resolve("agent/consul.d/typo.hcl"));
+        TestProcesses.signal("HUP", agent.process);
+        awaitChecks("new", "disk=passing serfHealth=passing service:new=passing");
+
+        Files.delete(folder.resolve("agent/consul.d/new.json"));
+        assertThat(call("PUT /v1/agent/reload", "")).startsWith("200");
+        awaitChecks("new", "");
+    }
+
+    @Test
+    void theAgentRunsTheChecksThatAnApplicationRegisters() throws Exception {
+        register(
+                "{'Name': 'app', 'Checks': [{'CheckID': 'http', 'HTTP': 'http://localhost:%d/livez', 'Interval': '1s'},"
+                                .formatted(ports.get(9))
+                        + "{'CheckID': 'grpc', 'GRPC': 'localhost:%d', 'Interval': '1s'},".formatted(ports.get(8))
+                        + "{'CheckID': 'tcp', 'TCP': ':%d', 'Interval': '1s'}, {'CheckID': 'ttl', 'TTL': '1h'}]}"
+                                .formatted(ports.get(8)));
+        awaitChecks("app", "disk=passing grpc=passing http=passing serfHealth=passing tcp=passing ttl=critical");
+
+        put("/v1/agent/check/warn/ttl", "");
+        put("/v1/agent/check/deregister/tcp", "");
+        awaitChecks("app", "disk=passing grpc=passing http=passing serfHealth=passing ttl=warning");
+
+        put("/v1/agent/service/deregister/app", "");
+        awaitChecks("app", "");
+        assertThat(call("PUT /v1/agent/check/pass/ttl", "")).startsWith("404");
+    }
+
+    @Test
+    void rejectsScriptsWebPagesLargeBodiesAndOtherApis() throws Exception {
+        assertThat(call("PUT /v1/agent/check/register", "{'Name': 'x', 'Args': ['true'], 'Interval': '1s'}"))
+                .startsWith("400")
+                .contains("Scripts are disabled");
+        assertThat(agent.call("GET /v1/agent/self", "Host: localhost\r\nOrigin: http://example.com", ""))
+                .startsWith("403");
+        assertThat(agent.call("GET /v1/agent/self", "Host: example.com", "")).startsWith("403");
+        assertThat(call("GET /v1/agent/service/deregister/db", "")).startsWith("405");
+        assertThat(call("PUT /v1/kv/a", "x".repeat((1 << 20) + 1))).startsWith("413");
+        assertThat(call("GET /v1/status", "")).startsWith("404");
+    }
+
+    @Test
+    @LongForm
+    @Order(FAULTS)
+    void aBlockingQueryOutlivesEitherNode() throws Exception {
+        for (int index = 0; index < 2; index++) {
+            String service = "failover-" + index;
+            int readyPort = ports.get(4 * index + 1);
+            register("{'Name': '" + service + "'}");
+            String seen = eventually()
+                    .until(
+                            () -> call("GET /v1/health/service/" + service, ""),
+                            response -> response.contains("'" + service + "'"))
+                    .replaceFirst("(?is).*x-consul-index: (\\d+).*", "$1");
+            FutureTask<String> query =
+                    inBackground(() -> call("GET /v1/health/service/" + service + "?index=" + seen, ""));
+            var unused = call("GET /v1/status/leader", ""); // gives the query time to reach the node
+
+            NODES[index].stop();
+            register("{'Name': '" + service + "', 'ID': 'second-" + index + "'}");
+
+            assertThat(query.get()).startsWith("200");
+            eventually()
+                    .untilAsserted(() -> assertThat(call("GET /v1/catalog/service/" + service, ""))
+                            .contains("second-"));
+            startNode(index);
+            eventually()
+                    .untilAsserted(() -> assertThat(URI.create("http://127.0.0.1:" + readyPort + "/readyz")
+                                    .toURL()
+                                    .openStream())
+                            .isNotEmpty());
+        }
+    }
+
+    @Test
+    @Order(FAULTS + 1)
+    void servicesAreCriticalWhileTheAgentIsDeadAndReturnWithIt() throws Exception {
+        register("{'Name': 'kept', 'Check': {'TTL': '1h', 'Status': 'passing'}}");
+        register("{'Name': 'paused'}");
+        put("/v1/agent/service/maintenance/paused?enable=true", "");
+        try (RegistryClient client =
+                RegistryClient.builder().addresses("127.0.0.1:" + ports.get(8)).build()) {
+            InstanceKey foreign = new InstanceKey("default", "native", "host-1/native");
+            client.register(InstanceSpec.of("native", foreign.instanceId(), "http://host-1:1")
+                    .withLease(LeasePolicy.withoutTtl()));
+
+            agent.process.destroyForcibly().onExit().join();
+            eventually()
+                    .untilAsserted(
+                            () -> assertThat(client.getInstance(new InstanceKey("default", "plain", "host-1/plain"))
+                                            .instance()
+                                            .healthy())
+                                    .isFalse());
+            awaitChecks("kept", "disk=passing serfHealth=critical service:kept=passing");
+
+            eventually().untilAsserted(() -> {
+                direct("PUT", "catalog/deregister", "{'Node': 'host-1', 'ServiceID': 'kept'}");
+                direct("PUT", "catalog/deregister", "{'Node': 'host-1', 'ServiceID': 'paused'}");
+                direct(
+                        "PUT",
+                        "catalog/register",
+                        "{'Node': 'host-1', 'SkipNodeUpdate': true, 'Service': {'Service': 'stray'}}");
+            });
+            startAgent();
+
+            awaitChecks("kept", "disk=passing serfHealth=passing service:kept=passing");
+            awaitChecks("paused", "_service_maintenance:paused=critical disk=passing serfHealth=passing");
+            awaitChecks("stray", "");
+            assertThat(client.getInstance(foreign).instance().healthy()).isTrue();
+        }
+    }
+
+    @Test
+    @Order(FAULTS + 2)
+    void leaveRemovesTheNodeAndStopsTheAgent() throws Exception {
+        put("/v1/agent/leave", "");
+
+        assertThat(agent.process.waitFor()).isZero();
+        awaitChecks("plain", "");
+    }
+
+    private static <T> FutureTask<T> inBackground(Callable<T> task) {
+        FutureTask<T> result = new FutureTask<>(task);
+        new Thread(result).start();
+        return result;
+    }
+
+    private static Node startNode(int index) throws Exception {
+        String members = Stream.of(0, 1, 2)
+                .map(each ->
+                        "{id: n%d, grpc: '127.0.0.1:%d', http: '127.0.0.1:%d', peer: '127.0.0.1:%d', raft: '127.0.0.1:%d'}"
+                                .formatted(
+                                        each + 1,
+                                        ports.get(4 * each),
+                                        ports.get(4 * each + 1),
+                                        ports.get(4 * each + 2),
+                                        ports.get(4 * each + 3)))
+                .collect(Collectors.joining(", "));
+        String yaml = """
+            cluster: {id: test, members: [%s]}
+            node: {id: n%d, data-dir: "%s"}
+            consul: {enabled: %s, port: %d}
+            """.formatted(
+                        members, index + 1, folder.resolve("data-" + index), index < 2, index == 0 ? ports.get(12) : 0);
+        NODES[index] = Node.start(NodeConfigLoader.parse(yaml, Map.of()), new RecordingFaultHandler());
+        return NODES[index];
+    }
+
+    /** Starts an agent that knows only the gRPC address of n3. */
+    private static void startAgent() throws IOException {
+        agent = new AgentProcess(
+                folder.resolve("agent"),
+                List.of(
+                        "--address=127.0.0.1:" + ports.get(8),
+                        "--consul-config=consul.d",
+                        "--consul-port=0",
+                        "--consul-data-dir=data",
+                        "--consul-ttl=3s"));
+    }
+
+    private static void write(String file, String text) throws IOException {
+        Files.move(
+                Files.writeString(folder.resolve("staged"), text.replace('\'', '"')),
+                folder.resolve("agent").resolve(file),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static void register(String service) {
+        put("/v1/agent/service/register", service);
+    }
+
+    /** Sends a write until it succeeds: an election may fail it, and all of these are idempotent. */
+    private static void put(String path, String body) {
+        eventually().untilAsserted(() -> assertThat(call("PUT " + path, body)).startsWith("200"));
+    }
+
+    private static String call(String request, String body) throws IOException {
+        return agent.call(request, "Host: localhost", body);
+    }
+
+    private static void awaitChecks(String service, String expected) {
+        eventually().untilAsserted(() -> assertThat(checks(service)).isEqualTo(expected));
+    }
+
+    /** Returns the checks of a service as n1 reports them, sorted by id. */
+    private static String checks(String service) throws Exception {
+        return JSON.readTree(direct("GET", "health/service/" + service, ""))
+                .path(0)
+                .path("Checks")
+                .valueStream()
+                .map(check -> check.path("CheckID").asText()
+                        + '='
+                        + check.path("Status").asText())
+                .sorted()
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String direct(String method, String path, String body) throws Exception {
+        var connection = (HttpURLConnection) URI.create("http://127.0.0.1:" + ports.get(12) + "/v1/" + path)
+                .toURL()
+                .openConnection();
+        connection.setRequestMethod(method);
+        if (!body.isEmpty()) {
+            connection.setDoOutput(true);
+            connection.getOutputStream().write(body.replace('\'', '"').getBytes(UTF_8));
+        }
+        try (InputStream response = connection.getInputStream()) {
+            return new String(response.readAllBytes(), UTF_8);
+        }
+    }
+}

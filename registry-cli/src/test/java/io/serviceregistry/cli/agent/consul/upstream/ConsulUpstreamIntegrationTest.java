@@ -1,0 +1,151 @@
+package io.serviceregistry.cli.agent.consul.upstream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.codec.http.HttpMethod;
+import io.serviceregistry.cli.time.SystemCliClock;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests failover against two sockets on which the test plays the nodes. */
+@Timeout(120)
+class ConsulUpstreamIntegrationTest {
+    private static final Duration LONG = Duration.ofMinutes(2);
+
+    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    private final ConsulUpstream upstream = new ConsulUpstream(
+            loops.next(), new SystemCliClock(), new AgentIdentity(null, null, "of-the-agent"), "web-1");
+    private ServerSocket first;
+    private ServerSocket second;
+
+    @BeforeEach
+    void listen() throws IOException {
+        first = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        second = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+        upstream.setNodes(
+                Stream.of(first, second)
+                        .map(node -> new UpstreamNode("localhost", (InetSocketAddress) node.getLocalSocketAddress()))
+                        .toList(),
+                "");
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        first.close();
+        second.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kv/a", "kv/a?cas=1", "txn", "session/create", "event/fire/a"})
+    void aWriteWithAnUnknownOutcomeIsNotRepeated(String path) throws IOException {
+        CompletableFuture<ConsulReply> reply = call(HttpMethod.PUT, path);
+        try (Socket node = first.accept()) {
+            readHead(node);
+        }
+
+        assertThat(reply.join().toString()).startsWith("500 The write may or may not have been applied");
+    }
+
+    @Test
+    void aWriteThatFailsAtANodeIsNotRepeated() throws IOException {
+        CompletableFuture<ConsulReply> reply = call(HttpMethod.PUT, "kv/a");
+        serve(first, "500 X", "timed out");
+
+        assertThat(reply.join()).isEqualTo(new ConsulReply(500, "timed out"));
+    }
+
+    @Test
+    void aWriteThatWasNotSentGoesToTheNextNodeWithTheCallersToken() throws IOException {
+        first.close();
+        CompletableFuture<ConsulReply> reply = call(HttpMethod.PUT, "kv/a");
+
+        assertThat(serve(second, "200 OK", "true")).contains("X-Consul-Token: of-the-caller", "X-Registry-Node: web-1");
+        assertThat(reply.join()).isEqualTo(new ConsulReply(200, "true"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET,kv/a", "PUT,session/renew/1", "PUT,catalog/register"})
+    void aRepeatableRequestGoesToTheNextNodeAfterAnError(String method, String path) throws IOException {
+        CompletableFuture<ConsulReply> reply = call(HttpMethod.valueOf(method), path);
+        serve(first, "500 X", "No cluster leader");
+        serve(second, "404 X", "");
+
+        assertThat(reply.join().status()).isEqualTo(404);
+    }
+
+    @Test
+    void aReadWaitsForAnElectionButNotForAnotherDatacenter() throws IOException {
+        CompletableFuture<ConsulReply> reply = call(HttpMethod.GET, "kv/a");
+        for (String error : List.of("No cluster leader", "No path to datacenter")) {
+            serve(first, "500 X", error);
+            serve(second, "500 X", error);
+        }
+
+        assertThat(reply.join()).isEqualTo(new ConsulReply(500, "No path to datacenter"));
+    }
+
+    @Test
+    void aBlockingQueryLeavesAFrozenNodeWhenAHeartbeatTimesOutThere() throws IOException {
+        CompletableFuture<ConsulReply> query = call(HttpMethod.GET, "kv/a?index=7&wait=10m");
+        try (Socket frozen = first.accept()) {
+            readHead(frozen);
+            Duration brief = Duration.ofMillis(100);
+            var unused = upstream.call(
+                    UpstreamRequest.of(HttpMethod.PUT, "agent/heartbeat", "", ConsulCredential.AGENT, brief));
+
+            String head;
+            do {
+                head = serve(second, "200 OK", "[]");
+            } while (!head.startsWith("GET"));
+            assertThat(head).containsPattern("GET /v1/kv/a\\?index=7&wait=5\\d{5}ms ");
+            assertThat(query.join()).isEqualTo(new ConsulReply(200, "[]"));
+        }
+    }
+
+    private CompletableFuture<ConsulReply> call(HttpMethod method, String path) {
+        return upstream.call(UpstreamRequest.of(method, path, "", ConsulCredential.ofCaller("of-the-caller"), LONG));
+    }
+
+    /** Responds to one request, and returns its head. */
+    private static String serve(ServerSocket node, String status, String body) throws IOException {
+        try (Socket connection = node.accept()) {
+            String head = readHead(connection);
+            connection
+                    .getOutputStream()
+                    .write(("HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Length: " + body.length()
+                                    + "\r\n\r\n" + body)
+                            .getBytes(UTF_8));
+            return head;
+        }
+    }
+
+    private static String readHead(Socket connection) throws IOException {
+        return new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8))
+                .lines()
+                .takeWhile(line -> !line.isEmpty())
+                .collect(Collectors.joining("\n"));
+    }
+}
