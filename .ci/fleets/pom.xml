@@ -74,6 +74,15 @@
       </dependencies>
     </profile>
     <profile>
+      <id>config</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.cloud</groupId>
+          <artifactId>spring-cloud-starter-consul-config</artifactId>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>eureka-server</id>
       <dependencies>
         <dependency>

@@ -51,7 +51,7 @@ def soon(attempt):
 
 
 def call(url, method="GET", body=None):
-    data = None if body is None else json.dumps(body).encode()
+    data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
     headers = {"Accept": "application/json", "Content-Type": "application/json"}
     try:
         with urllib.request.urlopen(urllib.request.Request(url, data, headers, method=method), timeout=30) as answer:
@@ -89,7 +89,8 @@ class Cluster:
     HTTP_PORT = 7501
     EUREKA = ",".join(f"http://{host}:7501/eureka/" for host in HOSTS.values())
 
-    def __init__(self, **variables):
+    def __init__(self, settings=None, **variables):
+        self.settings = settings or {}
         self.variables = variables
         self.running = {}
         for node in self.HOSTS:
@@ -108,7 +109,7 @@ class Cluster:
             "consul": {"enabled": True},
             "dns": {"enabled": True, "port": 53, "domain": "consul"},  # Prometheus can only query port 53
         }
-        Path(f"{node}.yaml").write_text(json.dumps(config))
+        Path(f"{node}.yaml").write_text(json.dumps(config | self.settings))
         program = HERE.parents[1] / "registry-node/bin/registry-node"
         self.running[node] = launch(node, program, "--config", f"{node}.yaml", env=os.environ | self.variables)
 
