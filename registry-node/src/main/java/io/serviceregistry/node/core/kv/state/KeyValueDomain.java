@@ -229,7 +229,6 @@ public final class KeyValueDomain implements Domain {
                     keys,
                     key -> session.spec().deleteKeys() ? null : detached(Objects.requireNonNull(entries.find(key))));
         }
-        keysBySession.remove(session.id());
         if (session.spec().lockDelayMillis() > 0) {
             for (QualifiedName key : keys) {
                 removeLockDelay(key);
@@ -314,7 +313,8 @@ public final class KeyValueDomain implements Domain {
         changes = last == null ? changes : changes.minus(last);
         if (entry != null) {
             bytes -= entry.size();
-            keysOf(entry.sessionId()).remove(key);
+            keysBySession.computeIfPresent(
+                    entry.sessionId(), (id, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
         }
     }
 

@@ -62,7 +62,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
     private final FingerprintedMap<Long, LockSession> sessions;
     private final FingerprintedMap<LockClaim.Position, LockClaim> claims;
 
-    /** The claims of each session, by lock. Derived from {@link #claims}. */
+    /** The claims of each open session, by lock. Derived from {@link #sessions} and {@link #claims}. */
     private final Map<Long, SortedMap<QualifiedName, LockClaim>> claimsBySession = new TreeMap<>();
 
     private Consumer<LockSession> onSessionEnd = session -> {};
@@ -75,6 +75,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         this.revision = image.revision();
         this.sessions = new FingerprintedMap<>(SESSION, image.sessions());
         this.claims = new FingerprintedMap<>(CLAIM, image.claims());
+        image.sessions().keySet().forEach(id -> claimsBySession.put(id, new TreeMap<>()));
         image.claims().values().forEach(claim -> claimsOf(claim.sessionId()).put(claim.lock(), claim));
         leases.registerOwner(SessionName.class, this);
     }
@@ -142,6 +143,7 @@ public final class LockDomain implements Domain, LeaseOwnerHandler {
         SessionSpec spec = command.spec();
         Lease lease = leases.grant(new SessionName(spec.name()), spec.ttlMillis(), context.timeMillis());
         sessions.put(lease.id(), new LockSession(lease.id(), spec, advanceRevision()));
+        claimsBySession.put(lease.id(), new TreeMap<>());
         topics.accept(ChangeTopic.sessions(spec.name().namespace()));
         return new CommandOutcome.Registered(lease.id());
     }
