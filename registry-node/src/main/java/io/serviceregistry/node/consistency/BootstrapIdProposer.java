@@ -3,6 +3,7 @@ package io.serviceregistry.node.consistency;
 import io.serviceregistry.node.core.cluster.FoundCluster;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.write.LeaderTask;
 import io.serviceregistry.node.time.Clock;
@@ -13,7 +14,8 @@ import java.util.function.Supplier;
  * Leader task that proposes the bootstrap id of a cluster that has none because it is new, restored or just upgraded.
  *
  * <p>The id is the wall-clock time in microseconds. A later cluster therefore grants higher lease ids than an earlier one has reached, so
- * even a client that cannot compare bootstrap ids finds that its old lease is unknown.
+ * even a client that cannot compare bootstrap ids finds that its old lease is unknown. The id is ahead of the clock only
+ * if a restore has advanced the counters to about the current time or beyond it.
  */
 public record BootstrapIdProposer(Clock clock) implements LeaderTask {
     /**
@@ -22,6 +24,12 @@ public record BootstrapIdProposer(Clock clock) implements LeaderTask {
     private static final long MAX_BOOTSTRAP_ID = 1L << 52;
 
     private static final int MICROS_PER_MILLI = 1_000;
+
+    /** How far the counters may be ahead of the clock while the id still depends on the clock. Each restore adds about 1,000,000,000. */
+    private static final long MAX_LEAD_MICROS = 10_000_000_000L;
+
+    /** While the id is ahead of the clock, it rises this many times more slowly, so that the clock catches up with it. */
+    private static final int SLOWDOWN = 10;
 
     @Override
     public void beginTerm(long term, Supplier<CatalogView> current) {}
@@ -33,7 +41,18 @@ public record BootstrapIdProposer(Clock clock) implements LeaderTask {
         }
         // The last three digits are arbitrary, so that two clusters bootstrapped in the same millisecond differ.
         long micros = clock.wallMillis() * MICROS_PER_MILLI + Math.floorMod(clock.monotonicNanos(), MICROS_PER_MILLI);
-        return List.of(new FoundCluster(Math.floorMod(micros, MAX_BOOTSTRAP_ID)));
+        return List.of(new FoundCluster(idAt(Math.floorMod(micros, MAX_BOOTSTRAP_ID), view.image())));
+    }
+
+    /**
+     * Returns an id that is above all counters, and rises with the clock. A restore of a young cluster advances its counters beyond the
+     * clock. If the id were only the maximum of both, two restores of one backup would get the same id, and repeat their fencing tokens.
+     */
+    private static long idAt(long micros, StateImage image) {
+        long counter = Math.max(
+                image.scalars().nextLeaseId(),
+                Math.max(image.locks().revision(), image.keys().revision()));
+        return Math.max(micros, counter + Math.max(0, micros + MAX_LEAD_MICROS - counter) / SLOWDOWN);
     }
 
     @Override
