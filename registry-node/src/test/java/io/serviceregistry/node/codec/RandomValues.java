@@ -46,15 +46,34 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
+import io.serviceregistry.node.core.kv.ByteValue;
+import io.serviceregistry.node.core.kv.KeyLockDelay;
+import io.serviceregistry.node.core.kv.KeyOperation;
+import io.serviceregistry.node.core.kv.KeyRevision;
+import io.serviceregistry.node.core.kv.KeyTransaction;
+import io.serviceregistry.node.core.kv.KeyValue;
+import io.serviceregistry.node.core.kv.KeyValueImage;
+import io.serviceregistry.node.core.kv.KeyValueLimits;
+import io.serviceregistry.node.core.kv.SetKeyValueLimits;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lease.RenewLeases;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
+import io.serviceregistry.node.core.lock.AcquireLock;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.LockImage;
+import io.serviceregistry.node.core.lock.LockSession;
+import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
+import io.serviceregistry.node.core.lock.SessionName;
+import io.serviceregistry.node.core.lock.SessionSpec;
 import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.CallerIdentity;
@@ -63,8 +82,11 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * Generates arbitrary values of all types in the log and in snapshots, including nonsensical ones, because every value that the core can
@@ -93,7 +115,7 @@ final class RandomValues {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(20)),
+                bareCommand(random.nextInt(26)),
                 orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
     }
 
@@ -126,6 +148,17 @@ final class RandomValues {
                 new ReportCheck(key(), number(), text(), pick(CheckStatus.values()), text(), orNull(this::probe));
             case 18 -> new RemoveCritical(number(), list(9, this::number));
             case 19 -> new FoundCluster(number());
+            case 20 -> new OpenSession(sessionSpec());
+            case 21 -> new CloseSession(text(), number());
+            case 22 -> new AcquireLock(name(), number(), text(), random.nextBoolean());
+            case 23 -> new ReleaseLock(name(), number());
+            case 24 ->
+                new KeyTransaction(
+                        text(),
+                        Stream.generate(this::keyOperation)
+                                .limit(1 + random.nextInt(4))
+                                .toList());
+            case 25 -> new SetKeyValueLimits(limits());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
     }
@@ -210,7 +243,12 @@ final class RandomValues {
     }
 
     Lease lease() {
-        return new Lease(number(), key(), number(), random.nextBoolean() ? Lease.NO_DEADLINE : number(), number());
+        return new Lease(
+                number(),
+                random.nextInt(4) == 0 ? new SessionName(name()) : key(),
+                number(),
+                random.nextBoolean() ? Lease.NO_DEADLINE : number(),
+                number());
     }
 
     StatusOverride override() {
@@ -237,6 +275,55 @@ final class RandomValues {
 
     ReplacedLease replacedLease() {
         return new ReplacedLease(number(), key());
+    }
+
+    LockImage locks() {
+        return new LockImage(
+                number() | 1, // the revision is 0 only if there never was a session
+                table(() -> new LockSession(number(), sessionSpec(), number()), LockSession::id),
+                table(
+                        () -> new LockClaim(
+                                new LockClaim.Position(name(), number()), number(), text(), number(), number()),
+                        LockClaim::position));
+    }
+
+    KeyValueImage keys() {
+        return KeyValueImage.of(
+                new KeyValueImage.Scalars(number(), number(), limits()),
+                table(
+                        () -> new KeyValue(name(), bytes(), number(), number(), number(), number(), number()),
+                        KeyValue::key),
+                table(() -> new KeyRevision(number(), name()), KeyRevision::key),
+                table(() -> new KeyRevision(number(), name()), KeyRevision::key),
+                table(() -> new KeyLockDelay(name(), number()), KeyLockDelay::key));
+    }
+
+    private <K extends Comparable<? super K>, V> TreePMap<K, V> table(Supplier<V> value, Function<V, K> key) {
+        SortedMap<K, V> table = new TreeMap<>();
+        list(4, value).forEach(row -> table.put(key.apply(row), row));
+        return TreePMap.from(table);
+    }
+
+    private SessionSpec sessionSpec() {
+        return new SessionSpec(name(), number(), random.nextBoolean(), number(), text());
+    }
+
+    private KeyOperation keyOperation() {
+        return new KeyOperation(pick(KeyOperation.Type.values()), text(), bytes(), number(), number());
+    }
+
+    private KeyValueLimits limits() {
+        return new KeyValueLimits(number(), smallNumber(), smallNumber());
+    }
+
+    private QualifiedName name() {
+        return new QualifiedName(text(), text());
+    }
+
+    private ByteValue bytes() {
+        byte[] bytes = new byte[random.nextInt(20)];
+        random.nextBytes(bytes);
+        return ByteValue.wrap(bytes);
     }
 
     private HealthCheck check() {

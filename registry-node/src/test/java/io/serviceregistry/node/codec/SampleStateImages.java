@@ -198,6 +198,8 @@ public final class SampleStateImages {
         values.list(9, values::request).forEach(request -> contents.requests.put(request.key(), request));
         values.list(4, values::replacedLease).forEach(lease -> contents.replacedLeases.put(lease.id(), lease));
         contents.comparison = values.comparison();
+        contents.locks = values.locks();
+        contents.keys = values.keys();
         return contents.image();
     }
 

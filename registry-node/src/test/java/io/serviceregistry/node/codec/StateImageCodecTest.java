@@ -70,8 +70,16 @@ class StateImageCodecTest {
                     image.comparison(),
                     image.access(),
                     image.history(),
-                    LockImage.EMPTY,
-                    KeyValueImage.EMPTY,
+                    new LockImage(
+                            image.locks().revision(),
+                            reinserted(image.locks().sessions(), random),
+                            reinserted(image.locks().claims(), random)),
+                    KeyValueImage.of(
+                            image.keys().scalars(),
+                            reinserted(image.keys().entries(), random),
+                            reinserted(image.keys().tombstones(), random),
+                            reinserted(image.keys().prefixTombstones(), random),
+                            reinserted(image.keys().lockDelays(), random)),
                     image.digest());
             assertThat(bytes(other)).as("seed %s", seed).isEqualTo(bytes(image));
         }

@@ -35,6 +35,8 @@ import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
+import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.SessionCommand;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
@@ -64,6 +66,7 @@ public final class RandomLog {
     private final List<LoggedCommand> sent = new ArrayList<>();
     private final long[] sequences = new long[CLIENTS];
     private final List<LeaseExpiryCandidate> seenBefore = new ArrayList<>();
+    private final RandomLockAndKeyCommands locksAndKeys;
     private final boolean extreme;
     private final boolean newest;
     private long term = 1;
@@ -76,6 +79,7 @@ public final class RandomLog {
 
     private RandomLog(long seed, boolean extreme) {
         this.random = new SplittableRandom(seed);
+        this.locksAndKeys = new RandomLockAndKeyCommands(random, this::number);
         this.extreme = extreme;
         this.newest = seed % 2 == 0;
     }
@@ -109,6 +113,9 @@ public final class RandomLog {
         if (oneIn(image.featureLevel() >= FeatureLevel.PROBES ? 3 : 30)) {
             commands.add(LoggedCommand.internal(healthCheckCommand(image)));
         }
+        if (image.featureLevel() >= FeatureLevel.LOCKS ? !oneIn(4) : oneIn(30)) {
+            commands.add(random.nextInt(commands.size() + 1), logged(locksAndKeys.next(image), image));
+        }
         for (Lease lease : image.leases().values()) {
             if (oneIn(4)) {
                 seenBefore.add(new LeaseExpiryCandidate(lease.id(), lease.renewals()));
@@ -141,6 +148,7 @@ public final class RandomLog {
         image.expiries().values().forEach(lapse -> times.add(lapse.countsUntilMillis()));
         image.preserved().values().forEach(hold -> times.add(hold.untilMillis()));
         image.overrides().values().forEach(override -> times.add(override.expiresAtMillis()));
+        image.keys().lockDelays().values().forEach(delay -> times.add(delay.untilMillis()));
         image.services().values().stream()
                 .flatMap(service -> service.instances().values().stream())
                 .forEach(instance -> times.add(
@@ -157,11 +165,15 @@ public final class RandomLog {
         if (!sent.isEmpty() && oneIn(5)) {
             return retry(image);
         }
-        Command command = randomCommand(image);
+        return logged(randomCommand(image), image);
+    }
+
+    private LoggedCommand logged(Command command, StateImage image) {
         boolean ofClient = command instanceof RegisterInstance
                 || command instanceof UpdateInstance
                 || command instanceof DeregisterInstance
-                || command instanceof SetOverride;
+                || command instanceof SetOverride
+                || ((command instanceof OpenSession || command instanceof SessionCommand) && oneIn(3));
         if (!ofClient || oneIn(5)) {
             return new LoggedCommand(null, notAfter(image), command);
         }

@@ -3,13 +3,17 @@ package io.serviceregistry.bench.robustness.model;
 import io.serviceregistry.proto.log.v1.GrantRecord;
 import io.serviceregistry.proto.log.v1.Identity;
 import io.serviceregistry.proto.log.v1.InstanceKey;
+import io.serviceregistry.proto.log.v1.KeyOperation;
+import io.serviceregistry.proto.log.v1.KeyTransaction;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.NameRecord;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.SetGrant;
 import io.serviceregistry.proto.log.v1.WideScope;
 import io.serviceregistry.proto.v1.ErrorReason;
 import io.serviceregistry.proto.v1.Verb;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Models the authorization of commands, and the commands that change grants. Reads and renewals are authorized outside the log, and are not
@@ -43,6 +47,20 @@ record AccessControlModel(ModelState state) {
                         !command.hasCaller() && command.getSetClosed().getClosed();
                 yield enforcedByLeader ? Optional.empty() : authorize(caller, Verb.VERB_ADMIN, ALL, ALL);
             }
+            case OPEN_SESSION -> authorizeLock(command.getOpenSession().getName(), caller);
+            case CLOSE_SESSION ->
+                authorize(caller, Verb.VERB_LOCK, command.getCloseSession().getNamespace(), rule -> true)
+                        .or(() -> authorizeSession(command.getCloseSession().getSessionId(), caller));
+            case ACQUIRE_LOCK ->
+                authorizeLock(command.getAcquireLock().getLock(), caller)
+                        .or(() -> authorizeSession(command.getAcquireLock().getSessionId(), caller));
+            case RELEASE_LOCK ->
+                authorizeLock(command.getReleaseLock().getLock(), caller)
+                        .or(() -> authorizeSession(command.getReleaseLock().getSessionId(), caller));
+            case KEY_TRANSACTION ->
+                command.getKeyTransaction().getOperationsList().stream()
+                        .flatMap(operation -> authorizeKey(operation, command.getKeyTransaction(), caller).stream())
+                        .findFirst();
             default -> Optional.empty();
         };
     }
@@ -60,7 +78,38 @@ record AccessControlModel(ModelState state) {
         return authorize(caller, Verb.VERB_OPERATE, scope.namespace(), wide.hasService() ? scope.name() : ALL);
     }
 
-    private Optional<ErrorReason> authorize(Identity caller, Verb verb, String namespace, String service) {
+    private Optional<ErrorReason> authorizeLock(NameRecord name, Identity caller) {
+        return authorize(caller, Verb.VERB_LOCK, name.getNamespace(), name.getName());
+    }
+
+    private Optional<ErrorReason> authorizeSession(long id, Identity caller) {
+        return Optional.ofNullable(state.sessions.get(id))
+                .flatMap(session -> authorizeLock(session.getSpec().getName(), caller));
+    }
+
+    private Optional<ErrorReason> authorizeKey(KeyOperation operation, KeyTransaction transaction, Identity caller) {
+        String namespace = transaction.getNamespace();
+        String key = operation.getKey();
+        boolean written = transaction.getOperationsList().stream()
+                .anyMatch(other -> KeyValueModel.OperationType.of(other).isWrite()
+                        && other.getKey().equals(key));
+        Verb verb = written ? Verb.VERB_KV_WRITE : Verb.VERB_KV_READ;
+        return switch (KeyValueModel.OperationType.of(operation)) {
+            case CHECK_LOCK -> authorize(caller, Verb.VERB_LOCK, namespace, key);
+            case CHECK_PREFIX_UNCHANGED, DELETE_PREFIX ->
+                authorize(caller, verb, namespace, pattern -> pattern.endsWith(ALL) && covers(pattern, key));
+            case PUT, ACQUIRE, RELEASE ->
+                authorize(caller, verb, namespace, key).or(() -> authorizeSession(operation.getArgument(), caller));
+            case CHECK_REVISION, CHECK_SESSION, SET, DELETE -> authorize(caller, verb, namespace, key);
+        };
+    }
+
+    private Optional<ErrorReason> authorize(Identity caller, Verb verb, String namespace, String name) {
+        return authorize(caller, verb, namespace, pattern -> covers(pattern, name));
+    }
+
+    /** Requires a rule for the verb and namespace whose name pattern satisfies {@code suffices}. */
+    private Optional<ErrorReason> authorize(Identity caller, Verb verb, String namespace, Predicate<String> suffices) {
         GrantRecord token = state.grants.get(caller.getToken());
         if (!caller.getToken().isEmpty()
                 && (token == null || !token.getTokenHash().equals(caller.getTokenHash()))) {
@@ -73,7 +122,7 @@ record AccessControlModel(ModelState state) {
                         .flatMap(grant -> grant.getRulesList().stream())
                         .anyMatch(rule -> rule.getVerbsList().contains(verb.getNumber())
                                 && covers(rule.getNamespace(), namespace)
-                                && covers(rule.getService(), service));
+                                && suffices.test(rule.getService()));
         return allowed ? Optional.empty() : Optional.of(ErrorReason.ERROR_REASON_PERMISSION_DENIED);
     }
 

@@ -11,6 +11,7 @@ import io.serviceregistry.proto.log.v1.RenewLeases;
 import io.serviceregistry.proto.log.v1.Renewed;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.ErrorReason;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -54,6 +55,9 @@ record LeaseModel(
             next.setDeadlineMillis(state.nowMillis + lease.getTtlMillis());
         }
         state.leases.put(lease.getLeaseId(), next.build());
+        if (lease.hasSession()) {
+            return;
+        }
         InstanceRecord instance = state.instance(lease);
         if (instance.hasLapsedAtMillis()) {
             changes.modify(instance.toBuilder().clearLapsedAtMillis(), ChangeReason.CHANGE_REASON_RECOVERED);
@@ -70,10 +74,13 @@ record LeaseModel(
         SortedSet<ModelServiceKey> affected = new TreeSet<>();
         SortedSet<String> zones = new TreeSet<>();
         for (LeaseRef seen : command.getLeasesList()) {
-            findIfNotRenewed(seen).filter(this::expireIfDue).ifPresent(lease -> {
-                affected.add(ModelInstanceKey.of(lease.getKey()).service());
-                zones.add(state.instance(lease).getSpec().getZone());
-            });
+            findIfNotRenewed(seen)
+                    .filter(LeaseRecord::hasKey)
+                    .filter(this::expireIfDue)
+                    .ifPresent(lease -> {
+                        affected.add(ModelInstanceKey.of(lease.getKey()).service());
+                        zones.add(state.instance(lease).getSpec().getZone());
+                    });
         }
         if (preservation.usesZoneRule() && !affected.isEmpty()) {
             preservation.affectedServices(zones).forEach(service -> {
@@ -87,9 +94,15 @@ record LeaseModel(
                     .filter(service -> !preservation.isActive(service) && preservation.isMassExpiry(service))
                     .forEach(service -> preserve(service, 0));
         }
-        for (LeaseRef seen : command.getLeasesList()) {
-            findIfNotRenewed(seen).ifPresent(this::removeIfDue);
-        }
+        command.getLeasesList().stream()
+                .sorted(Comparator.comparingLong(LeaseRef::getLeaseId))
+                .forEach(seen -> findIfNotRenewed(seen).ifPresent(lease -> {
+                    if (!lease.hasSession()) {
+                        removeIfDue(lease);
+                    } else if (state.expiresAt(lease) <= state.nowMillis) {
+                        new LockModel(state, changes).end(lease.getLeaseId());
+                    }
+                }));
         return ModelOutcomes.DONE;
     }
 
@@ -129,7 +142,7 @@ record LeaseModel(
         if (command.getProposerTerm() == state.term && state.startedTerm == state.term) {
             for (long leaseId : command.getLeaseIdsList()) {
                 LeaseRecord lease = state.leases.get(leaseId);
-                if (lease != null && checks.isDue(state.instance(lease))) {
+                if (lease != null && lease.hasKey() && checks.isDue(state.instance(lease))) {
                     removeUnlessPreserved(lease);
                 }
             }

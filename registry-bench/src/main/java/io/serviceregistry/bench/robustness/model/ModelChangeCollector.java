@@ -1,6 +1,8 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.bench.robustness.model.ModelCommandResult.LockChanges;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.LockClaimRecord;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.Instance;
 import java.util.ArrayList;
@@ -12,6 +14,9 @@ import java.util.TreeMap;
 /** Modifies instances on behalf of one command of the model, and collects the resulting changes. */
 final class ModelChangeCollector {
     private record Touched(Optional<Instance> before, ChangeReason reason) {}
+
+    final List<Long> endedSessions = new ArrayList<>();
+    final List<LockClaimRecord> grants = new ArrayList<>();
 
     private final ModelState state;
     private final ReadModel reads;
@@ -28,6 +33,10 @@ final class ModelChangeCollector {
         touched.forEach((name, first) -> changes.add(new ModelInstanceChange(
                 name, first.before(), state.find(name).map(reads::withoutLease), first.reason())));
         return changes;
+    }
+
+    LockChanges lockChanges() {
+        return new LockChanges(List.copyOf(endedSessions), List.copyOf(grants));
     }
 
     boolean changedAnything() {

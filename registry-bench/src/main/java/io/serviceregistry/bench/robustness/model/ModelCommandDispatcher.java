@@ -18,6 +18,7 @@ record ModelCommandDispatcher(
         LeaseModel leases = new LeaseModel(state, changes, preservation, checks);
         RegistrationModel registrations = new RegistrationModel(state, changes, preservation, leases, checks);
         OverrideModel overrides = new OverrideModel(state, changes, reads);
+        LockModel locks = new LockModel(state, changes);
         return switch (command.getCommandCase()) {
             case REGISTER -> registrations.register(command.getRegister());
             case RENEW -> leases.renew(command.getRenew());
@@ -27,8 +28,15 @@ record ModelCommandDispatcher(
                         command.getDeregister().getKey(),
                         command.getDeregister().getLeaseId());
             case EXPIRE -> leases.expire(command.getExpire());
-            case OPEN_SESSION, CLOSE_SESSION, ACQUIRE_LOCK, RELEASE_LOCK, KEY_TRANSACTION, SET_KEY_VALUE_LIMITS ->
-                throw new IllegalArgumentException("the model does not cover " + command.getCommandCase());
+            case OPEN_SESSION -> locks.open(command.getOpenSession());
+            case CLOSE_SESSION -> locks.close(command.getCloseSession());
+            case ACQUIRE_LOCK -> locks.acquire(command.getAcquireLock());
+            case RELEASE_LOCK -> locks.release(command.getReleaseLock());
+            case KEY_TRANSACTION -> new KeyValueModel(state).transact(command.getKeyTransaction());
+            case SET_KEY_VALUE_LIMITS -> {
+                state.limits = command.getSetKeyValueLimits();
+                yield ModelOutcomes.DONE;
+            }
             case BEGIN_TERM -> {
                 if (command.getBeginTerm().getProposerTerm() == state.term) {
                     state.startedTerm = state.term;

@@ -10,6 +10,10 @@ final class ModelOutcomes {
 
     private ModelOutcomes() {}
 
+    static Outcome updated(long revision) {
+        return Outcome.newBuilder().setUpdatedRevision(revision).build();
+    }
+
     static Outcome rejected(ErrorReason reason) {
         return rejected(reason, 0);
     }

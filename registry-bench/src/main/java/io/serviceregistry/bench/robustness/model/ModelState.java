@@ -6,13 +6,20 @@ import io.serviceregistry.proto.log.v1.ClusterSettings;
 import io.serviceregistry.proto.log.v1.GrantRecord;
 import io.serviceregistry.proto.log.v1.HoldRecord;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
+import io.serviceregistry.proto.log.v1.KeyValueLimits;
+import io.serviceregistry.proto.log.v1.KeyValueRecord;
 import io.serviceregistry.proto.log.v1.LapseRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
+import io.serviceregistry.proto.log.v1.LockClaimRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.RequestRecord;
+import io.serviceregistry.proto.log.v1.SessionRecord;
 import io.serviceregistry.proto.log.v1.SnapshotHeader;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
+import io.serviceregistry.proto.log.v1.TombstoneRecord;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -69,6 +76,22 @@ final class ModelState {
     final SortedMap<String, ClientRecord> clients = new TreeMap<>();
     final NavigableMap<RequestKey, RequestRecord> requests = new TreeMap<>();
 
+    long lockRevision;
+    final SortedMap<Long, SessionRecord> sessions = new TreeMap<>();
+    final SortedMap<ModelName, List<LockClaimRecord>> queues = new TreeMap<>();
+
+    long writtenRevision;
+    long compactedRevision;
+    KeyValueLimits limits = KeyValueLimits.newBuilder()
+            .setMaxBytes(32 << 20)
+            .setMaxKeys(50_000)
+            .setMaxValueBytes(128 << 10)
+            .build();
+    final SortedMap<ModelName, KeyValueRecord> keys = new TreeMap<>();
+    final SortedMap<ModelName, Long> tombstones = new TreeMap<>();
+    final SortedMap<ModelName, Long> prefixTombstones = new TreeMap<>();
+    final SortedMap<ModelName, Long> lockDelays = new TreeMap<>();
+
     /**
      * The command of each deduplicated request. Absent for requests loaded from a snapshot, which stores only a node-specific fingerprint.
      */
@@ -82,6 +105,35 @@ final class ModelState {
     /** Returns true if a time from {@link #expiryAfter} has been reached. */
     boolean isDue(long expiresAtMillis) {
         return expiresAtMillis != 0 && expiresAtMillis <= nowMillis;
+    }
+
+    /** Grants the next lease to the owner that is set in {@code lease}, and returns its id. */
+    long grantLease(LeaseRecord.Builder lease, long ttlMillis) {
+        lease.setLeaseId(nextLeaseId++).setTtlMillis(ttlMillis);
+        if (ttlMillis != 0) {
+            lease.setDeadlineMillis(nowMillis + ttlMillis);
+        }
+        leases.put(lease.getLeaseId(), lease.build());
+        return lease.getLeaseId();
+    }
+
+    boolean hasSession(String namespace, long id) {
+        SessionRecord session = sessions.get(id);
+        return session != null && session.getSpec().getName().getNamespace().equals(namespace);
+    }
+
+    /** Returns the holder of a lock, followed by its waiters. */
+    List<LockClaimRecord> queue(ModelName lock) {
+        return queues.getOrDefault(lock, List.of());
+    }
+
+    void enqueue(LockClaimRecord claim) {
+        queues.computeIfAbsent(ModelName.of(claim.getLock()), none -> new ArrayList<>())
+                .add(claim);
+    }
+
+    Stream<LockClaimRecord> claims() {
+        return queues.values().stream().flatMap(List::stream);
     }
 
     Stream<InstanceRecord> allInstances() {
@@ -174,6 +226,21 @@ final class ModelState {
                         ModelInstanceKey.of(record.getReplacedLease().getKey()));
             case ACCESS -> access = record.getAccess();
             case GRANT -> grants.put(record.getGrant().getWho(), record.getGrant());
+            case LOCK_HEADER -> lockRevision = record.getLockHeader().getRevision();
+            case SESSION -> sessions.put(record.getSession().getSessionId(), record.getSession());
+            case LOCK_CLAIM -> enqueue(record.getLockClaim());
+            case KEY_VALUE_HEADER -> {
+                writtenRevision = record.getKeyValueHeader().getWrittenRevision();
+                compactedRevision = record.getKeyValueHeader().getCompactedRevision();
+                limits = record.getKeyValueHeader().getLimits();
+            }
+            case KEY_VALUE -> keys.put(ModelName.of(record.getKeyValue().getKey()), record.getKeyValue());
+            case TOMBSTONE -> load(record.getTombstone(), tombstones);
+            case PREFIX_TOMBSTONE -> load(record.getPrefixTombstone(), prefixTombstones);
+            case LOCK_DELAY ->
+                lockDelays.put(
+                        ModelName.of(record.getLockDelay().getKey()),
+                        record.getLockDelay().getUntilMillis());
             case AGREEMENT, DEED, END -> {}
             case RECORD_NOT_SET -> throw new IllegalArgumentException("snapshot record without content");
         }
@@ -181,6 +248,10 @@ final class ModelState {
 
     private void load(ModelStatusOverride intent) {
         overrides.put(intent.scope(), intent);
+    }
+
+    private static void load(TombstoneRecord tombstone, Map<ModelName, Long> table) {
+        table.put(ModelName.of(tombstone.getKey()), tombstone.getRevision());
     }
 
     private void load(SnapshotHeader header) {

@@ -42,15 +42,7 @@ record RegistrationModel(
                 previous.isPresent() ? ChangeReason.CHANGE_REASON_REPLACED : ChangeReason.CHANGE_REASON_REGISTERED;
         changes.touch(name, reason);
         previous.ifPresent(instance -> replace(name, instance.getLeaseId()));
-        long leaseId = state.nextLeaseId++;
-        LeaseRecord.Builder lease = LeaseRecord.newBuilder()
-                .setLeaseId(leaseId)
-                .setKey(spec.getKey())
-                .setTtlMillis(spec.getTtlMillis());
-        if (spec.getTtlMillis() != 0) {
-            lease.setDeadlineMillis(state.nowMillis + spec.getTtlMillis());
-        }
-        state.leases.put(leaseId, lease.build());
+        long leaseId = state.grantLease(LeaseRecord.newBuilder().setKey(spec.getKey()), spec.getTtlMillis());
         state.put(InstanceRecord.newBuilder()
                 .setSpec(kept.get())
                 .setLeaseId(leaseId)
@@ -134,7 +126,7 @@ record RegistrationModel(
             changes.modify(instance.toBuilder().setSpec(updated), ChangeReason.CHANGE_REASON_UPDATED);
         }
         long revision = state.instance(name).getModifiedRevision();
-        return Outcome.newBuilder().setUpdatedRevision(revision).build();
+        return ModelOutcomes.updated(revision);
     }
 
     private static InstanceSpec updated(InstanceSpec spec, UpdateInstance command) {

@@ -1,5 +1,6 @@
 package io.serviceregistry.bench.robustness.model;
 
+import io.serviceregistry.bench.robustness.model.ModelCommandResult.LockChanges;
 import io.serviceregistry.bench.robustness.model.ModelCommandResult.ResponseInfo;
 import io.serviceregistry.proto.log.v1.Entry;
 import io.serviceregistry.proto.log.v1.InstanceRecord;
@@ -7,6 +8,7 @@ import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.Outcome;
 import io.serviceregistry.proto.log.v1.RequestRecord;
+import io.serviceregistry.proto.log.v1.SetGrant;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.ErrorReason;
@@ -14,6 +16,7 @@ import io.serviceregistry.proto.v1.Instance;
 import io.serviceregistry.proto.v1.InstanceFilter;
 import io.serviceregistry.proto.v1.ServiceSummary;
 import io.serviceregistry.proto.v1.StatusCount;
+import io.serviceregistry.proto.v1.Verb;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -61,6 +64,7 @@ public final class RegistryModel {
         }
         advanceDedupWindow();
         requests.evictExpired();
+        state.lockDelays.values().removeIf(until -> until <= state.nowMillis);
         List<ModelCommandResult> effects = new ArrayList<>();
         for (LoggedCommand command : entry.getCommandsList()) {
             effects.add(apply(command, new ModelLogPosition(index, effects.size())));
@@ -88,7 +92,8 @@ public final class RegistryModel {
         if (command.hasRequest()) {
             requests.remember(applied, reported, outcome);
         }
-        return new ModelCommandResult(command, position, reported, outcome, true, changes.toList());
+        return new ModelCommandResult(
+                command, position, reported, outcome, true, changes.toList(), changes.lockChanges());
     }
 
     private Optional<ModelCommandResult> precheck(LoggedCommand command, ModelLogPosition position) {
@@ -96,7 +101,10 @@ public final class RegistryModel {
         var update = command.getUpdate();
         int required = switch (command.getCommandCase()) {
             case SET_WIDE_OVERRIDE, CLEAR_WIDE_OVERRIDE -> WIDE_OVERRIDES_LEVEL;
-            case SET_GRANT, REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;
+            case SET_GRANT -> levelOf(command.getSetGrant());
+            case REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;
+            case OPEN_SESSION, CLOSE_SESSION, ACQUIRE_LOCK, RELEASE_LOCK -> LockModel.LEVEL;
+            case KEY_TRANSACTION, SET_KEY_VALUE_LIMITS -> KeyValueModel.LEVEL;
             case RENEW -> command.getRenew().getRightsBefore() == 0 ? ModelState.FIRST_LEVEL : ACCESS_CONTROL_LEVEL;
             case REPORT_CHECK, REMOVE_CRITICAL -> HealthCheckModel.LEVEL;
             case REGISTER -> HealthCheckModel.levelOf(spec.getChecksList(), spec.hasOrigin());
@@ -133,18 +141,35 @@ public final class RegistryModel {
                 : Optional.empty();
     }
 
+    private static int levelOf(SetGrant grant) {
+        List<Integer> verbs = grant.getRulesList().stream()
+                .flatMap(rule -> rule.getVerbsList().stream())
+                .toList();
+        if (verbs.contains(Verb.VERB_KV_READ_VALUE) || verbs.contains(Verb.VERB_KV_WRITE_VALUE)) {
+            return KeyValueModel.LEVEL;
+        }
+        return verbs.contains(Verb.VERB_LOCK_VALUE) ? LockModel.LEVEL : ACCESS_CONTROL_LEVEL;
+    }
+
     private Optional<ModelCommandResult> rejected(
             LoggedCommand command, ModelLogPosition position, ErrorReason reason, long detail) {
         ResponseInfo reported = new ResponseInfo(position, state.revision, state.nowMillis);
         return Optional.of(new ModelCommandResult(
-                command, position, reported, ModelOutcomes.rejected(reason, detail), false, List.of()));
+                command,
+                position,
+                reported,
+                ModelOutcomes.rejected(reason, detail),
+                false,
+                List.of(),
+                LockChanges.NONE));
     }
 
     private static ModelCommandResult deduplicated(
             LoggedCommand command, ModelLogPosition position, RequestRecord first) {
         var firstPosition = new ModelLogPosition(first.getLogIndex(), first.getCommandIndex());
         ResponseInfo reported = new ResponseInfo(firstPosition, first.getRevision(), first.getAppliedAtMillis());
-        return new ModelCommandResult(command, position, reported, first.getOutcome(), false, List.of());
+        return new ModelCommandResult(
+                command, position, reported, first.getOutcome(), false, List.of(), LockChanges.NONE);
     }
 
     /** Returns the index of the last applied entry. */

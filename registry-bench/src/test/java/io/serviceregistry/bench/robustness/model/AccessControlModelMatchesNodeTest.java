@@ -16,6 +16,7 @@ import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.SetGrant;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import io.serviceregistry.proto.v1.ErrorReason;
+import io.serviceregistry.proto.v1.Verb;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,6 +39,7 @@ class AccessControlModelMatchesNodeTest {
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("seed", 1));
     private final Set<ErrorReason> rejections = new HashSet<>();
+    private final Set<LoggedCommand.CommandCase> denied = new HashSet<>();
 
     @Test
     void outcomesRevisionsAndStateMatch() throws IOException {
@@ -51,6 +53,13 @@ class AccessControlModelMatchesNodeTest {
                         ErrorReason.ERROR_REASON_PERMISSION_CHANGED,
                         ErrorReason.ERROR_REASON_GRANT_NOT_FOUND,
                         ErrorReason.ERROR_REASON_TOKEN_EXISTS);
+        assertThat(denied)
+                .contains(
+                        LoggedCommand.CommandCase.OPEN_SESSION,
+                        LoggedCommand.CommandCase.CLOSE_SESSION,
+                        LoggedCommand.CommandCase.ACQUIRE_LOCK,
+                        LoggedCommand.CommandCase.RELEASE_LOCK,
+                        LoggedCommand.CommandCase.KEY_TRANSACTION);
     }
 
     private void compare(RandomLog log) throws IOException {
@@ -75,6 +84,9 @@ class AccessControlModelMatchesNodeTest {
                                 each -> each.reported().revision());
                 rejections.add(
                         ErrorReason.forNumber(effect.outcome().getRejected().getReason()));
+                if (effect.outcome().getRejected().getReason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED_VALUE) {
+                    denied.add(effect.command().getCommandCase());
+                }
             }
         }
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
@@ -101,7 +113,7 @@ class AccessControlModelMatchesNodeTest {
             case 0 ->
                 added.getRaiseFeatureLevelBuilder()
                         .setProposerTerm(next.header().term())
-                        .setLevel(4);
+                        .setLevel(any(List.of(4, 4, LockModel.LEVEL, KeyValueModel.LEVEL)));
             case 1 -> added.getSetClosedBuilder().setClosed(random.nextBoolean());
             case 2 -> added.getRevokeGrantBuilder().setWho(any(GRANTED));
             default -> grant(added.getSetGrantBuilder(), model);
@@ -135,6 +147,15 @@ class AccessControlModelMatchesNodeTest {
                         .addVerbs(1 + random.nextInt(4))
                         .setNamespace(pattern(key.getNamespace()))
                         .setService(pattern(key.getService())));
+        // Rules for locks and keys get most grants rejected below their feature level, so they are rare there.
+        for (int i = model.state.level >= LockModel.LEVEL || random.nextInt(8) == 0 ? random.nextInt(6) : 0;
+                i > 0;
+                i--) {
+            grant.addRulesBuilder()
+                    .addVerbs(Verb.VERB_LOCK_VALUE + random.nextInt(3))
+                    .setNamespace(pattern("default"))
+                    .setService(any(List.of("*", "*", "a", "a*", "a/*", "a/1", "b")));
+        }
     }
 
     private String pattern(String name) {

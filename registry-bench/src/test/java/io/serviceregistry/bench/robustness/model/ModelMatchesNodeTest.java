@@ -11,7 +11,9 @@ import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance.Condition;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.command.LoggedCommand;
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import io.serviceregistry.node.core.state.StateImage;
@@ -125,7 +127,7 @@ class ModelMatchesNodeTest {
             }
         }
         assertThat(outcomes.keySet()).hasSize(5);
-        assertThat(rejections.keySet()).hasSizeGreaterThanOrEqualTo(13);
+        assertThat(rejections.keySet()).hasSizeGreaterThanOrEqualTo(20);
         assertThat(held).isGreaterThan(20);
         assertThat(wide).isGreaterThan(20);
     }
@@ -194,7 +196,25 @@ class ModelMatchesNodeTest {
                 .containsExactlyElementsOf(expected);
     }
 
+    /** Compares the changes that a watch of a prefix reports after a revision, and whether they are known. */
+    static void compareKeyChanges(KeyValueImage keys, RegistryModel model, String prefix, long revision) {
+        QualifiedName name = new QualifiedName("default", prefix);
+        assertThat(new KeyValueModel(model.state)
+                        .changesAfter(new ModelName("default", prefix), revision)
+                        .map(changed -> changed.stream().map(ModelName::name).toList()))
+                .as("changes of '%s' after %s", prefix, revision)
+                .isEqualTo(
+                        keys.knowsChangesAfter(name, revision)
+                                ? Optional.of(keys.changesAfter(name, revision)
+                                        .map(change -> change.key().name())
+                                        .toList())
+                                : Optional.empty());
+    }
+
     private static void compareReads(CatalogView view, RegistryModel model) {
+        KeyValueImage keys = view.image().keys();
+        compareKeyChanges(keys, model, "", keys.revision() - 3);
+        compareKeyChanges(keys, model, "a/", keys.revision() - 8);
         for (ServiceKey service : view.image().services().keySet()) {
             ModelServiceKey name = new ModelServiceKey(service.namespace(), service.service());
             assertThat(model.discover(name, InstanceFilter.INSTANCE_FILTER_ALL))
@@ -241,7 +261,7 @@ class ModelMatchesNodeTest {
         };
     }
 
-    private static Entry proto(LogEntry entry) {
+    static Entry proto(LogEntry entry) {
         byte[] bytes = LogEntryCodec.encode(new io.serviceregistry.node.core.command.LogEntry(
                 entry.header().proposerTerm(), entry.header().timeMillis(), entry.commands()));
         try {
@@ -251,7 +271,7 @@ class ModelMatchesNodeTest {
         }
     }
 
-    private static List<SnapshotRecord> records(StateImage image) {
+    static List<SnapshotRecord> records(StateImage image) {
         try {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             StateImageCodec.write(image, "test", bytes);

@@ -26,6 +26,11 @@ final class ModelRows {
         rows.addAll(state.overrides.values());
         rows.addAll(state.grants.values());
         rows.add(state.access);
+        rows.addAll(state.sessions.values());
+        rows.addAll(state.queues.entrySet());
+        rows.addAll(state.keys.values());
+        rows.add(List.of(state.tombstones, state.prefixTombstones, state.lockDelays));
+        rows.add(List.of(state.lockRevision, state.writtenRevision, state.compactedRevision, state.limits));
         rows.add(List.of(
                 state.logIndex,
                 state.term,

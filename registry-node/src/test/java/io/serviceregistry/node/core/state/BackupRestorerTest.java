@@ -51,7 +51,15 @@ class BackupRestorerTest {
                 .isEqualTo(backup.scalars().nextLeaseId() + BackupRestorer.COUNTER_BUMP);
         assertThat(restored.logIndex()).isEqualTo(backup.logIndex());
         assertThat(restored.services().keySet()).isEqualTo(backup.services().keySet());
-        assertThat(restored.leases().keySet()).isEqualTo(backup.leases().keySet());
+        assertThat(restored.leases().keySet())
+                .containsExactlyElementsOf(backup.leases().keySet().stream()
+                        .filter(id -> !backup.locks().sessions().containsKey(id))
+                        .toList());
+        assertThat(restored.locks().claims()).isEmpty();
+        assertThat(restored.keys().entries().values())
+                .containsAll(backup.keys().entries().values().stream()
+                        .filter(entry -> entry.sessionId() == 0)
+                        .toList());
         assertThat(restored.overrides().keySet()).isEqualTo(backup.overrides().keySet());
         assertThat(restored.requests().keySet()).isEqualTo(backup.requests().keySet());
         backup.services()

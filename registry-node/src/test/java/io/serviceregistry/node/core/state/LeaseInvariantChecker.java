@@ -13,8 +13,12 @@ import io.serviceregistry.node.core.catalog.command.RemoveCritical;
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.RenewLeases;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseInvariantChecker {
     private final SortedMap<Long, Long> renewedAt = new TreeMap<>();
     private final SortedMap<InstanceKey, Long> newest = new TreeMap<>();
+    private Map<Long, LockSession> sessions = Map.of();
 
     /** Checks one command, given its result and the state after it. */
     void observe(Command command, ApplyResult applied, StateImage after) {
@@ -36,10 +41,27 @@ final class LeaseInvariantChecker {
                 observe(renewal.leaseId(i), outcome, after.timeMillis());
             }
         }
+        observeSessions(command, after);
         ChangeSet changes = applied.changes();
         if (changes != null) {
             changes.changes().forEach(change -> observe(change, command, after));
         }
+    }
+
+    /** Asserts that a session ends only if it is closed, or if a whole TTL has passed since its last renewal. */
+    private void observeSessions(Command command, StateImage after) {
+        sessions.forEach((id, session) -> {
+            if (!after.locks().sessions().containsKey(id)
+                    && !(command instanceof CloseSession close && close.sessionId() == id)) {
+                assertThat(command).isInstanceOf(ExpireLeases.class);
+                assertThat(session.spec().ttlMillis())
+                        .as("TTL of %s", session)
+                        .isPositive()
+                        .isLessThanOrEqualTo(after.timeMillis() - renewedAt.getOrDefault(id, Long.MAX_VALUE));
+            }
+        });
+        sessions = after.locks().sessions();
+        sessions.keySet().forEach(id -> renewedAt.putIfAbsent(id, after.timeMillis()));
     }
 
     private void observe(long leaseId, CommandOutcome.Renewed outcome, long nowMillis) {
@@ -51,8 +73,8 @@ final class LeaseInvariantChecker {
                     .as("%s is replaced", leaseId)
                     .isFalse();
         } else if (!outcome.unknown().contains(leaseId)) {
-            assertThat(newest.containsValue(leaseId))
-                    .as("%s is the newest", leaseId)
+            assertThat(newest.containsValue(leaseId) || sessions.containsKey(leaseId))
+                    .as("%s is the newest of its instance, or an open session", leaseId)
                     .isTrue();
             renewedAt.put(leaseId, nowMillis);
         }

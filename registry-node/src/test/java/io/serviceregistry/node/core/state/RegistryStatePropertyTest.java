@@ -77,6 +77,14 @@ class RegistryStatePropertyTest {
                             .usingRecursiveComparison()
                             .ignoringFields("kernel") // the position within the entry, and references to the domains
                             .ignoringFields("leases.owners", "leases.policyRevision", "cluster.leases")
+                            .ignoringFields(
+                                    "topics",
+                                    "locks.topics",
+                                    "locks.onSessionEnd",
+                                    "keys.locks",
+                                    "keys.topics",
+                                    "keys.bootstrapId")
+                            .ignoringFields("keys.tombstones.onEvicted", "keys.prefixTombstones.onEvicted")
                             .ignoringFieldsMatchingRegexes(HANDLER_TABLES, LOOKUP_CACHES)
                             .isEqualTo(live);
                 }
