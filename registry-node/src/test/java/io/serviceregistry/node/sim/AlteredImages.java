@@ -1,5 +1,6 @@
 package io.serviceregistry.node.sim;
 
+import io.serviceregistry.node.core.lock.LockImage;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.state.StateImage.Scalars;
 import org.pcollections.TreePMap;
@@ -89,7 +90,19 @@ final class AlteredImages {
                         old.bootstrapId()));
     }
 
+    /** Returns a copy of the image with another revision of the lock domain, from which the next fencing token is taken. */
+    static StateImage withLockRevision(StateImage image, long revision) {
+        return with(
+                image,
+                image.scalars(),
+                new LockImage(revision, image.locks().sessions(), image.locks().claims()));
+    }
+
     private static StateImage with(StateImage image, Scalars scalars) {
+        return with(image, scalars, image.locks());
+    }
+
+    private static StateImage with(StateImage image, Scalars scalars, LockImage locks) {
         return new StateImage(
                 scalars,
                 image.services(),
@@ -104,7 +117,7 @@ final class AlteredImages {
                 image.comparison(),
                 image.access(),
                 image.history(),
-                image.locks(),
+                locks,
                 image.keys(),
                 image.digest());
     }

@@ -2,6 +2,8 @@ package io.serviceregistry.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,5 +27,16 @@ class RegistrySimulation {
 
             assertThat(second).hasToString(first.toString());
         }
+    }
+
+    /** Guards the checks of the lock and its counter against passing vacuously. */
+    @Test
+    void lockHoldersIncrementTheCounterAndAreFencedAfterAPause() {
+        List<SimLockChecker> runs = LongStream.rangeClosed(1, 3)
+                .mapToObj(seed -> SimSeeds.run(RegistrySimulation.class, seed, SimBug.NONE)
+                        .locks())
+                .toList();
+
+        assertThat(runs).anyMatch(run -> run.increments() >= 5 && run.fenced() > 0);
     }
 }

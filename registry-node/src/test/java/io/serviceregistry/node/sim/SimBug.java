@@ -14,8 +14,12 @@ import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.core.lease.RenewLeases;
+import io.serviceregistry.node.core.lock.AcquireLock;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.ReleaseLock;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -82,6 +86,7 @@ enum SimBug implements SimBugHooks {
             return expire.leases().stream()
                     .map(seen -> state.image().leases().get(seen.id()))
                     .filter(lease -> lease != null
+                            && lease.owner() instanceof InstanceKey
                             && lease.deadlineMillis() > state.image().timeMillis())
                     .findFirst()
                     .map(lease -> List.of(
@@ -156,6 +161,7 @@ enum SimBug implements SimBugHooks {
             long[] alive = LongStream.range(0, renewal.size())
                     .map(at -> renewal.leaseId((int) at))
                     .filter(leaseId -> view.findLease(leaseId)
+                            .filter(lease -> lease.owner() instanceof InstanceKey)
                             .flatMap(lease -> view.find(InstanceKey.ownerOf(lease)))
                             .filter(found -> found.instance().expired())
                             .isEmpty())
@@ -198,6 +204,48 @@ enum SimBug implements SimBugHooks {
         @Override
         public StateImage alterImage(StateImage image) {
             return AlteredImages.withRecomputedNextLeaseId(image);
+        }
+    },
+
+    // Bugs in locks and keys.
+    LOCK_CONDITION_IGNORED("a transaction does not check its fencing token", "AtomicKeys") {
+        @Override
+        public List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {
+            return logged.command() instanceof KeyTransaction increment
+                    ? as(
+                            logged,
+                            new KeyTransaction(
+                                    increment.namespace(),
+                                    increment.operations().subList(1, 2)))
+                    : List.of(logged);
+        }
+    },
+    WAITER_LOSES_ITS_PLACE("a waiter that repeats its request moves to the end of the queue", "OneHolder") {
+        @Override
+        public List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {
+            return logged.command() instanceof AcquireLock acquire
+                            && state.image().locks().isWaiting(acquire.lock(), acquire.sessionId())
+                    ? List.of(
+                            logged,
+                            LoggedCommand.internal(new ReleaseLock(acquire.lock(), acquire.sessionId())),
+                            LoggedCommand.internal(acquire))
+                    : List.of(logged);
+        }
+    },
+    TOKENS_REUSED("the token counter restarts when the lock is free", "OneHolder") {
+        @Override
+        public StateImage alterImage(StateImage image) {
+            return image.locks().claims().isEmpty() && image.locks().revision() > 1
+                    ? AlteredImages.withLockRevision(image, 1)
+                    : image;
+        }
+    },
+    SESSION_ENDS_WITH_ITS_LOCK("releasing a lock also ends the session", "NoEarlyExpiry") {
+        @Override
+        public List<LoggedCommand> commands(SimNode node, RegistryState state, LoggedCommand logged) {
+            return logged.command() instanceof ReleaseLock release
+                    ? as(logged, new CloseSession(release.lock().namespace(), release.sessionId()))
+                    : List.of(logged);
         }
     },
 

@@ -87,6 +87,9 @@ final class SimCluster {
         for (int i = 0; i < 3; i++) {
             world.after(world.between(500, 3_000), new SimReader(this, calls)::readRepeatedly);
         }
+        for (int i = 0; i < 3; i++) {
+            world.after(world.between(500, 3_000), new SimLockHolder(this, calls, i)::start);
+        }
         SimFaultInjector faults = new SimFaultInjector(this);
         world.after(world.between(1_000, 4_000), faults::injectNext);
         if (corrupt) {

@@ -33,6 +33,7 @@ final class SimInvariantChecker {
 
     private final SimCluster cluster;
     private final SimLeaseChecker leases;
+    private final SimLockChecker locks = new SimLockChecker();
     private final List<SimLogEntry> log = new ArrayList<>();
     private final List<Long> digests = new ArrayList<>();
     private final Set<Long> notProposed = new HashSet<>();
@@ -121,7 +122,12 @@ final class SimInvariantChecker {
             }
             leases.command(logEntry, command.command(), result, firstAttempt, image.timeMillis());
             leases.checkChanges(logEntry, changes.get(i), image.timeMillis());
+            if (firstAttempt) {
+                locks.command(logEntry.index(), command.command(), result.outcome());
+            }
         }
+        leases.checkSessions(logEntry, image);
+        locks.checkState(image);
         CatalogView after = new CatalogView(image);
         for (LoggedCommand command : commands) {
             if (command.command() instanceof RenewLeases renewal) {
@@ -301,6 +307,10 @@ final class SimInvariantChecker {
         }
     }
 
+    SimLockChecker locks() {
+        return locks;
+    }
+
     SimLeaseChecker leases() {
         return leases;
     }
@@ -309,6 +319,6 @@ final class SimInvariantChecker {
     public String toString() {
         return log.size() + " entries, digest " + digests.get(digests.size() - 1) + ", "
                 + cluster.leadership().terms() + " terms, " + acknowledged + " acknowledged, " + reads + " reads, "
-                + leases;
+                + leases + ", " + locks;
     }
 }

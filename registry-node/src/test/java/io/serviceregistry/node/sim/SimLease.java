@@ -1,22 +1,24 @@
 package io.serviceregistry.node.sim;
 
-import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.lease.LeaseOwner;
 
 /** The state of one lease as tracked by the simulation's invariant checker. */
 final class SimLease {
     static final long NEVER = Long.MIN_VALUE;
 
     private final long id;
-    private final InstanceSpec spec;
+    private final LeaseOwner owner;
+    private final long ttlMillis;
     private long renewedMillis;
     private SimLogEntry renewedIn;
     private long renewingSinceNanos = NEVER;
     private boolean ended;
     private boolean replaced;
 
-    SimLease(long id, InstanceSpec spec, long grantedMillis, SimLogEntry grantedIn) {
+    SimLease(long id, LeaseOwner owner, long ttlMillis, long grantedMillis, SimLogEntry grantedIn) {
         this.id = id;
-        this.spec = spec;
+        this.owner = owner;
+        this.ttlMillis = ttlMillis;
         this.renewedMillis = grantedMillis;
         this.renewedIn = grantedIn;
     }
@@ -30,7 +32,7 @@ final class SimLease {
         renewingSinceNanos = nanos;
     }
 
-    /** Marks the lease as ended, because its instance was removed or got a newer lease. */
+    /** Marks the lease as ended, because its session or instance was removed, or its instance got a newer lease. */
     void end(boolean byNewerLease) {
         ended = true;
         replaced = byNewerLease;
@@ -40,12 +42,12 @@ final class SimLease {
         return id;
     }
 
-    InstanceSpec spec() {
-        return spec;
+    LeaseOwner owner() {
+        return owner;
     }
 
     long ttlMillis() {
-        return spec.ttlMillis();
+        return ttlMillis;
     }
 
     /** Returns the registry time of the last committed renewal. */

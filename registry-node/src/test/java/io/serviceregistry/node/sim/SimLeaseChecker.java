@@ -3,6 +3,7 @@ package io.serviceregistry.node.sim;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceChange;
+import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.command.DeregisterInstance;
 import io.serviceregistry.node.core.catalog.command.RegisterInstance;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
@@ -12,10 +13,17 @@ import io.serviceregistry.node.core.command.CommandOutcome;
 import io.serviceregistry.node.core.command.CommandResult;
 import io.serviceregistry.node.core.lease.BeginTerm;
 import io.serviceregistry.node.core.lease.RenewLeases;
+import io.serviceregistry.node.core.lock.AcquireLock;
+import io.serviceregistry.node.core.lock.CloseSession;
+import io.serviceregistry.node.core.lock.OpenSession;
+import io.serviceregistry.node.core.lock.SessionName;
+import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Checks the lease guarantees from outside the simulated nodes.
@@ -36,6 +44,8 @@ final class SimLeaseChecker {
     private final SimCluster cluster;
     private final long graceMillis;
     private final Map<Long, SimLease> leases = new HashMap<>();
+    private final Map<Long, SimLease> sessions = new TreeMap<>();
+    private final Map<Long, Long> removalDelays = new HashMap<>();
     private final Map<Long, Long> termStartMillis = new HashMap<>();
     private final Map<Long, Long> lastTermStartMillis = new HashMap<>();
     private long newestLeaseId;
@@ -58,13 +68,40 @@ final class SimLeaseChecker {
                 && result.outcome() instanceof CommandOutcome.Registered registered
                 && firstAttempt) {
             checkGrant(registered.leaseId(), entry);
-            leases.put(registered.leaseId(), new SimLease(registered.leaseId(), register.spec(), timeMillis, entry));
+            leases.put(
+                    registered.leaseId(),
+                    new SimLease(
+                            registered.leaseId(),
+                            register.spec().key(),
+                            register.spec().ttlMillis(),
+                            timeMillis,
+                            entry));
+            removalDelays.put(registered.leaseId(), register.spec().removeAfterMillis());
+        } else if (command instanceof OpenSession open
+                && result.outcome() instanceof CommandOutcome.Registered opened
+                && firstAttempt) {
+            checkGrant(opened.leaseId(), entry);
+            SimLease lease = new SimLease(
+                    opened.leaseId(),
+                    new SessionName(open.spec().name()),
+                    open.spec().ttlMillis(),
+                    timeMillis,
+                    entry);
+            leases.put(lease.id(), lease);
+            sessions.put(lease.id(), lease);
+        } else if (command instanceof CloseSession close
+                && firstAttempt
+                && !(result.outcome() instanceof CommandOutcome.Rejected)) {
+            checkFenced(close.sessionId(), result, entry);
+            Objects.requireNonNull(sessions.remove(close.sessionId())).end(false);
+        } else if (command instanceof AcquireLock acquire && firstAttempt) {
+            checkFenced(acquire.sessionId(), result, entry);
         } else if (command instanceof RenewLeases renew) {
             for (int i = 0; i < renew.size(); i++) {
                 SimLease lease = leases.get(renew.leaseId(i));
                 if (lease != null && lease.hasEnded()) {
                     checkStaleRenewal(lease, result, entry);
-                } else if (lease != null) {
+                } else if (lease != null && !isUnknownSession(lease, result)) {
                     lease.renewed(timeMillis, entry);
                 }
             }
@@ -75,6 +112,24 @@ final class SimLeaseChecker {
         } else if (command instanceof BeginTerm begin && begin.proposerTerm() == entry.term()) {
             termStartMillis.putIfAbsent(entry.term(), timeMillis);
             lastTermStartMillis.put(entry.term(), timeMillis);
+        }
+    }
+
+    /** Returns true if a renewal did not find a session. It has expired earlier in the entry, which is only checked after the entry. */
+    private boolean isUnknownSession(SimLease lease, CommandResult result) {
+        return sessions.containsKey(lease.id())
+                && result.outcome() instanceof CommandOutcome.Renewed renewed
+                && renewed.unknown().contains(lease.id());
+    }
+
+    /** Checks the expiry of each session that an entry has removed without closing it. */
+    void checkSessions(SimLogEntry entry, StateImage after) {
+        for (SimLease lease : List.copyOf(sessions.values())) {
+            if (!after.locks().sessions().containsKey(lease.id())) {
+                checkExpiry(entry, lease, after.timeMillis());
+                lease.end(false);
+                sessions.remove(lease.id());
+            }
         }
     }
 
@@ -110,7 +165,8 @@ final class SimLeaseChecker {
             SimLease lease = leases.get(renewal.leaseId(i));
             if (lease != null
                     && !lease.hasEnded()
-                    && after.find(lease.spec().key())
+                    && lease.owner() instanceof InstanceKey key
+                    && after.find(key)
                             .filter(found -> found.instance().expired())
                             .isPresent()) {
                 throw new AssertionError("FencedAfterExpiry: lease " + lease.id() + " was renewed by entry "
@@ -195,8 +251,8 @@ final class SimLeaseChecker {
                 + " by entry " + entry.index() + " of term " + entry.term() + ": " + how);
     }
 
-    private static void checkRemoval(SimLease lease, long lapsedMillis, long timeMillis) {
-        long due = lapsedMillis + lease.spec().removeAfterMillis();
+    private void checkRemoval(SimLease lease, long lapsedMillis, long timeMillis) {
+        long due = lapsedMillis + removalDelays.getOrDefault(lease.id(), 0L);
         if (timeMillis < due) {
             throw new AssertionError("NoEarlyExpiry: lease " + lease.id() + " was removed at " + timeMillis
                     + ", but may stay until " + due);

@@ -1,0 +1,106 @@
+package io.serviceregistry.node.sim;
+
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.CommandOutcome;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.kv.KeyTransaction;
+import io.serviceregistry.node.core.lock.AcquireLock;
+import io.serviceregistry.node.core.lock.LockClaim;
+import io.serviceregistry.node.core.lock.ReleaseLock;
+import io.serviceregistry.node.core.state.StateImage;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Checks OneHolder and AtomicKeys for the lock and the counter of the {@link SimLockHolder}s. It derives the lock's queue and the counter
+ * from the committed commands, and compares the state with them after each entry.
+ */
+final class SimLockChecker {
+    private final Set<Long> queue = new LinkedHashSet<>();
+    private final Map<Long, Long> sessionByToken = new HashMap<>();
+
+    /** The session that held the lock after the previous entry, or 0 if there was none or it has released the lock since. */
+    private long holder;
+
+    private long token;
+    private long counter;
+    private int fenced;
+
+    /** Tracks a command that was executed, which excludes deduplicated retries. */
+    void command(long index, Command command, CommandOutcome outcome) {
+        if (command instanceof AcquireLock acquire && outcome instanceof CommandOutcome.Updated granted) {
+            queue.add(acquire.sessionId());
+            if (granted.modifiedRevision() != 0) {
+                checkOwner(index, granted.modifiedRevision(), acquire.sessionId());
+            }
+        } else if (command instanceof ReleaseLock release && !(outcome instanceof CommandOutcome.Rejected)) {
+            queue.remove(release.sessionId());
+            holder = holder == release.sessionId() ? 0 : holder;
+        } else if (command instanceof KeyTransaction increment) {
+            long written = increment.operations().get(1).flags();
+            if (outcome instanceof CommandOutcome.Rejected rejected) {
+                fenced += rejected.reason() == RejectionReason.CONDITION_FAILED ? 1 : 0;
+            } else if (written != ++counter) {
+                throw new AssertionError(
+                        "AtomicKeys: entry " + index + " lost an update: increment " + counter + " wrote " + written);
+            }
+        }
+    }
+
+    void checkState(StateImage image) {
+        long index = image.logIndex();
+        queue.retainAll(image.locks().sessions().keySet());
+        List<LockClaim> claims = List.copyOf(image.locks().queue(SimLockHolder.LOCK));
+        if (!claims.stream().map(LockClaim::sessionId).toList().equals(List.copyOf(queue))) {
+            throw new AssertionError("OneHolder: after entry " + index + " the queue is " + claims
+                    + ", but the sessions joined in the order " + queue);
+        }
+        if (!claims.stream()
+                .filter(LockClaim::isGranted)
+                .toList()
+                .equals(claims.stream().limit(1).toList())) {
+            throw new AssertionError(
+                    "OneHolder: after entry " + index + " the first claim is not the only holder: " + claims);
+        }
+        claims.stream().findFirst().ifPresent(first -> checkToken(index, first));
+        if (SimLockHolder.counter(image) != counter) {
+            throw new AssertionError("AtomicKeys: after entry " + index + " the counter is "
+                    + SimLockHolder.counter(image) + " instead of " + counter);
+        }
+    }
+
+    private void checkToken(long index, LockClaim first) {
+        if (first.sessionId() == holder ? first.token() != token : first.token() <= token) {
+            throw new AssertionError("OneHolder: after entry " + index + " the holder is " + first
+                    + ", and the previous token was " + token);
+        }
+        checkOwner(index, first.token(), first.sessionId());
+        holder = first.sessionId();
+        token = first.token();
+    }
+
+    private void checkOwner(long index, long granted, long session) {
+        long first = sessionByToken.computeIfAbsent(granted, none -> session);
+        if (first != session) {
+            throw new AssertionError("OneHolder: entry " + index + " grants token " + granted + " of session " + first
+                    + " to session " + session);
+        }
+    }
+
+    long increments() {
+        return counter;
+    }
+
+    /** Returns the number of increments that were rejected because their holder had lost the lock. */
+    int fenced() {
+        return fenced;
+    }
+
+    @Override
+    public String toString() {
+        return sessionByToken.size() + " tokens, " + counter + " increments, " + fenced + " fenced";
+    }
+}
