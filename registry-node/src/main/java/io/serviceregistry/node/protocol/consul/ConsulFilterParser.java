@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulFilterRegexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class ConsulFilterParser {
 
     private final List<String> tokens;
     private final Pattern selectors;
-    private final ConsulFilterRegexes regexes = new ConsulFilterRegexes();
+    private final ConsulFilterRegexes regexes = new ConsulFilterRegexes("filter");
     private int next;
 
     private ConsulFilterParser(String text, String selectors) {

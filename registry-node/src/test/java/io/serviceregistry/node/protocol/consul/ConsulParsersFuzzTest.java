@@ -7,15 +7,16 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulFilterRegexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulJsonObject;
 import io.serviceregistry.node.protocol.consul.model.ConsulProbeDefinition;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
-import io.serviceregistry.node.protocol.consul.model.GoRegex;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -84,24 +85,26 @@ class ConsulParsersFuzzTest {
     }
 
     @Test
-    void aRegularExpressionMatchesAsInGoOrGivesUp() {
-        List<String> matching =
-                List.of("", "b-1", "^web-\\d{2}$", "(?i)WEB", "^(?P<n>db|web)-[0-9[&]+?\\b", "x|.*2\\z", "[^]a]");
-        matching.forEach(
-                regex -> assertThat(GoRegex.compile("regex", regex)).as(regex).accepts("web-12"));
-        for (String regex : List.of(
-                "^eb",
-                "1$",
-                "2.",
-                "2\\s",
-                "(|)".repeat(160) + "x",
-                "^?".repeat(250) + "x",
-                "(((^){999}){999}){999}x")) {
-            assertThat(GoRegex.compile("regex", regex)).as(regex).rejects("web-12", "");
+    void aRegularExpressionMatchesAsInGoOrIsRejected() {
+        List<String> matching = List.of(
+                "",
+                "b-1",
+                "^web-\\d{2}$",
+                "(?i)WEB",
+                "^(?P<n>db|web)-[0-9[&]+?\\b",
+                "x|.*2\\z",
+                "[^]a]",
+                "^[[:alpha:]]+\\Q-\\E");
+        matching.forEach(regex -> assertThat(compile(regex)).as(regex).accepts("web-12"));
+        for (String regex : List.of("^eb", "1$", "2.", "2\\s", "(|)".repeat(80) + "x", "^?".repeat(125) + "x")) {
+            assertThat(compile(regex)).as(regex).rejects("web-12", "");
         }
-        assertThat(GoRegex.compile("regex", "((a*)*)*b")).rejects("a".repeat(100));
+        for (String regex : List.of("(|)".repeat(160) + "x", "^?".repeat(250) + "x", "(((^){999}){999}){999}x")) {
+            assertThatThrownBy(() -> compile(regex)).isInstanceOf(ConsulApiException.class);
+        }
+        assertThat(compile("((a*)*)*b")).rejects("a".repeat(100)).accepts("a".repeat(100) + "-b");
         ParserFuzzer.text(ConsulParsersFuzzTest.class, String.join("|", matching), ConsulApiException.class, text -> {
-            var unused = GoRegex.compile("regex", text).test("web-12");
+            var unused = compile(text).test("web-12");
         });
     }
 
@@ -132,5 +135,9 @@ class ConsulParsersFuzzTest {
                 .origin(new ProtocolSpecificData("consul", stored.toString()))
                 .build());
         assertThat(ConsulApiFixture.json(read.toOrigin().document())).isEqualTo(stored);
+    }
+
+    private static Predicate<String> compile(String regex) {
+        return new ConsulFilterRegexes("regex").compile(regex);
     }
 }

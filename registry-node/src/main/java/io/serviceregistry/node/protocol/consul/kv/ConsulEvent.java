@@ -8,9 +8,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.node.core.kv.KeyValue;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
+import io.serviceregistry.node.protocol.consul.model.ConsulFilterRegexes;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
-import io.serviceregistry.node.protocol.consul.model.GoRegex;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -134,6 +134,6 @@ record ConsulEvent(
     }
 
     private static Predicate<String> compile(String field, String regex) {
-        return regex.isEmpty() ? text -> true : GoRegex.compile(field, regex);
+        return regex.isEmpty() ? text -> true : new ConsulFilterRegexes(field).compile(regex);
     }
 }

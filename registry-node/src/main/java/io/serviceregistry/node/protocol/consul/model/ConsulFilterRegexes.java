@@ -1,17 +1,16 @@
-package io.serviceregistry.node.protocol.consul;
+package io.serviceregistry.node.protocol.consul.model;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.serviceregistry.node.config.value.MessageEscaper;
-import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import java.util.function.Predicate;
 
 /**
- * Compiles the regular expressions of one filter. Uses RE2/J, which has Go's syntax and matches in linear time, so that no expression can
+ * Compiles the regular expressions of one query or event filter. Uses RE2/J, which has Go's syntax and matches in linear time, so that no expression can
  * occupy a response thread by backtracking. Not thread-safe; the predicates are.
  */
-final class ConsulFilterRegexes {
+public final class ConsulFilterRegexes {
 
     /** Maximum length of an expression, which also bounds its nesting. */
     private static final int MAX_LENGTH = 256;
@@ -22,10 +21,16 @@ final class ConsulFilterRegexes {
     /** A counted repetition. It can contain another one only if it follows a group, or a quotation that may be empty. */
     private static final Pattern REPETITION = Pattern.compile("([)E])?\\{(?:\\d+,)?(\\d{1,9}),?}");
 
+    private final String field;
     private int instructions;
 
+    /** Creates a compiler whose errors name the given field. */
+    public ConsulFilterRegexes(String field) {
+        this.field = field;
+    }
+
     /** Returns a predicate that is true if any part of a text matches. */
-    Predicate<String> compile(String regex) {
+    public Predicate<String> compile(String regex) {
         if (regex.length() > MAX_LENGTH || maxCopies(regex) > MAX_INSTRUCTIONS) {
             throw tooLarge(regex);
         }
@@ -56,12 +61,12 @@ final class ConsulFilterRegexes {
         return ofGroups * ofCharacter;
     }
 
-    private static ConsulApiException tooLarge(String regex) {
+    private ConsulApiException tooLarge(String regex) {
         return invalid(regex, "at most " + MAX_LENGTH + " characters, and fewer or shorter repetitions");
     }
 
-    private static ConsulApiException invalid(String regex, String expected) {
+    private ConsulApiException invalid(String regex, String expected) {
         return ConsulApiException.invalid(
-                "Invalid filter at " + MessageEscaper.quote(regex) + " (expected: " + expected + ')');
+                "Invalid " + field + " at " + MessageEscaper.quote(regex) + " (expected: " + expected + ')');
     }
 }
