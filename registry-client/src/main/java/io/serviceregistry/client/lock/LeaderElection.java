@@ -35,7 +35,10 @@ public interface LeaderElection extends AutoCloseable {
     /** Gives up the leadership, if any, and joins the end of the queue. Does not block. */
     void resign();
 
-    /** Resigns and stops campaigning. Waits until the listener has returned and the lock is released, unless the listener calls it. */
+    /**
+     * Resigns and stops campaigning. Waits until the listener has returned and the lock is released, unless the listener calls this method
+     * or {@link System#exit}.
+     */
     @Override
     void close();
 }

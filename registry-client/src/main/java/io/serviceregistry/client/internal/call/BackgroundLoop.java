@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackgroundLoop {
     private static final Logger log = LoggerFactory.getLogger(BackgroundLoop.class);
+    private static final Duration EXIT_CHECK_INTERVAL = Duration.ofMillis(100);
 
     /** Creates the loops of one client, and stops them when the client is closed. */
     public static final class Group {
@@ -89,12 +91,21 @@ public final class BackgroundLoop {
         }
     }
 
-    /** Stops the loop and waits for its step to return, unless the step calls this method or the caller is interrupted. */
+    /** Stops the loop and waits for its step to return, unless the step calls this method or exits the JVM, or the caller is interrupted. */
     public void close() {
         CompletableFuture<Void> stopped = stop();
-        if (!Thread.currentThread().equals(thread)) {
-            ClientRuntime.await(stopped, Duration.ofNanos(Long.MAX_VALUE));
+        Thread caller = Thread.currentThread();
+        while (!stopped.isDone() && !caller.equals(thread) && !caller.isInterrupted() && !isExiting()) {
+            ClientRuntime.await(stopped, EXIT_CHECK_INTERVAL);
         }
+    }
+
+    /** Returns true if a listener has called {@link System#exit}. That call waits for the shutdown hooks, so they must not wait for it. */
+    private boolean isExiting() {
+        return Stream.ofNullable(thread)
+                .flatMap(running -> Stream.of(running.getStackTrace()))
+                .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                        && frame.getMethodName().equals("exit"));
     }
 
     private CompletableFuture<Void> stop() {
