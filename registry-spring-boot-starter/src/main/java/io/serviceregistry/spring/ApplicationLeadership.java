@@ -20,6 +20,7 @@ public final class ApplicationLeadership implements SmartLifecycle {
     private final LockSpec spec;
     private final ApplicationEventPublisher events;
     private volatile @Nullable LeaderElection election;
+    private volatile @Nullable Thread listenerThread;
 
     ApplicationLeadership(LockClient locks, LockSpec spec, ApplicationEventPublisher events) {
         this.locks = locks;
@@ -56,6 +57,7 @@ public final class ApplicationLeadership implements SmartLifecycle {
         election = locks.campaign(spec, new LeaderElection.Listener() {
             @Override
             public void elected(DistributedLock lock) {
+                listenerThread = Thread.currentThread();
                 started.join(); // so that isLeader() is true in the listeners
                 events.publishEvent(new LeadershipGrantedEvent(lock));
             }
@@ -74,6 +76,22 @@ public final class ApplicationLeadership implements SmartLifecycle {
         election = null;
         if (running != null) {
             running.close();
+        }
+    }
+
+    /**
+     * Resigns on another thread, so that Spring's shutdown timeout applies. A listener that closes the context would otherwise deadlock with
+     * a shutdown that is in progress, because that holds the context's lock while it waits for the listener.
+     */
+    @Override
+    public void stop(Runnable callback) {
+        Runnable resign = () -> SmartLifecycle.super.stop(callback);
+        if (Thread.currentThread().equals(listenerThread)) {
+            resign.run(); // another thread would wait for this listener
+        } else {
+            Thread thread = new Thread(resign, "serviceregistry-resign");
+            thread.setDaemon(true);
+            thread.start();
         }
     }
 
