@@ -54,6 +54,7 @@ final class LockedCommandRunner {
                     return SIGNAL_EXIT_BASE + exitSignal;
                 }
                 requireHeld(lock);
+                extendDeadline(processes, lock); // this process may be paused right after the start
                 child = start(processes, command, lock);
                 tree = processes;
             }
