@@ -77,7 +77,7 @@ final class LocalConsulCheck {
     synchronized Result result() {
         if (isTtl()
                 && clock.monotonicNanos() - expiresNanos >= 0
-                && !result.output().startsWith("TTL expired")) {
+                && !(result.status() == CheckStatus.CRITICAL && result.output().startsWith("TTL expired"))) {
             String last = result.output().isEmpty() ? "" : " (last output before timeout follows): " + result.output();
             set(new Result(CheckStatus.CRITICAL, "TTL expired" + last));
         }

@@ -46,6 +46,17 @@ class LocalConsulCheckTest {
         assertThat(check.isCriticalTooLong()).isTrue();
     }
 
+    @Test
+    void aTtlCheckExpiresWhateverItsOutput() throws InterruptedException {
+        LocalConsulCheck check = check("'TTL': '10s'");
+        check.report(
+                new LocalConsulCheck.Result(CheckStatus.PASSING, "TTL expired entries: 0"), ConsulCredential.AGENT);
+
+        clock.sleep(Duration.ofSeconds(10));
+
+        assertThat(check.result().status()).isEqualTo(CheckStatus.CRITICAL);
+    }
+
     private LocalConsulCheck check(String fields) {
         String json = ("{'Name': 'a', " + fields + "}").replace('\'', '"');
         return new LocalConsulCheck(

@@ -86,10 +86,12 @@ public final class ConsulFields {
 
     /** Returns the items of a list field. A single value is one item, and a repeated field adds its items. */
     List<YamlValue> items(String... names) {
-        return all(names).stream()
+        List<YamlValue> items = all(names).stream()
                 .flatMap(value -> value.list(MAX_ITEMS).stream())
                 .filter(item -> !item.isNull())
                 .toList();
+        // The limit also applies to the sum, which is saved and read again as one list.
+        return YamlValue.ofList(location, names[0], items).list(MAX_ITEMS);
     }
 
     List<String> texts(String... names) {

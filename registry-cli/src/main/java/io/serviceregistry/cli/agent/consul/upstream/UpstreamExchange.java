@@ -163,7 +163,8 @@ public final class UpstreamExchange {
 
         void start(long leftMillis) {
             boolean ofAgent = request.credential().ofAgent();
-            String token = upstream.identity().tokenOf(request.credential());
+            // Netty throws if a header value starts with a space.
+            String token = upstream.identity().tokenOf(request.credential()).strip();
             if (!token.matches("[ -~]*")) {
                 fail(new ConsulReply(400, "Invalid token (expected: ASCII without control characters)"));
                 return;

@@ -40,7 +40,7 @@ public record UpstreamRequest(
      */
     private static final Pattern IDEMPOTENT_WRITE = Pattern.compile("/v1/(agent/|catalog/|session/(renew|destroy)/).*");
 
-    private static final Pattern BLOCKING = Pattern.compile("[?&]index=0*[1-9]");
+    private static final Pattern BLOCKING = Pattern.compile("[?&](index=0*[1-9]|hash=[^&])");
     private static final Pattern WAIT = Pattern.compile("(?<=[?&])wait=([^&]*)");
 
     /** Returns a request of the agent itself. The path is below {@code /v1/}. */

@@ -169,6 +169,15 @@ class ConsulAgentConfigTest {
     }
 
     @Test
+    void repeatedListsShareOneLimitSoThatTheSavedFormCanBeReadAgain() {
+        String tags = "[" + "1,".repeat(6_000) + "1]";
+        ConsulFields fields =
+                ConsulFields.ofRequest("{\"Name\": \"a\", \"Tags\": " + tags + ", \"tags\": " + tags + "}");
+
+        assertThatThrownBy(() -> AgentServiceDefinition.read(fields)).hasMessageContaining("tags: 12002 entries");
+    }
+
+    @Test
     void aCheckOfARequestCanBeReadAgainFromItsSavedForm() {
         AgentCheckDefinition check = AgentCheckDefinition.read(ConsulFields.ofRequest("""
             {"Name": "rpc", "ServiceID": "a", "GRPC": "[::1]:9000/shop.Cart", "GRPCUseTLS": true, "Interval": 2000000000, "Header": null}"""));

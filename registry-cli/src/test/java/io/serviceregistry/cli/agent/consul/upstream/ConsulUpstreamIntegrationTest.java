@@ -125,6 +125,27 @@ class ConsulUpstreamIntegrationTest {
         }
     }
 
+    @Test
+    void aTokenIsSentWithoutSurroundingSpaces() throws IOException {
+        var unused = upstream.call(
+                UpstreamRequest.of(HttpMethod.GET, "kv/a", "", ConsulCredential.ofCaller(" padded "), LONG));
+
+        assertThat(serve(first, "200 OK", "[]").lines()).contains("X-Consul-Token: padded");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "kv/a?index=7&wait=1m,60000",
+        "kv/a?index=0,0",
+        "agent/service/a?hash=f00,300000",
+        "agent/service/a?hash=&wait=1m,0"
+    })
+    void aQueryWithAnIndexOrAHashGetsItsWaitTime(String path, long millis) {
+        assertThat(UpstreamRequest.of(HttpMethod.GET, path, "", ConsulCredential.AGENT, LONG)
+                        .waitMillis())
+                .isEqualTo(millis);
+    }
+
     private CompletableFuture<ConsulReply> call(HttpMethod method, String path) {
         return upstream.call(UpstreamRequest.of(method, path, "", ConsulCredential.ofCaller("of-the-caller"), LONG));
     }
