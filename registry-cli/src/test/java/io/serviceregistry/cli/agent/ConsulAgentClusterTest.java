@@ -138,6 +138,14 @@ class ConsulAgentClusterTest {
     }
 
     @Test
+    void servesTheIndexPageAndTreatsUnknownIdsAsTheNodesDo() throws Exception {
+        assertThat(call("GET /", "")).startsWith("200").endsWith("Consul Agent");
+        assertThat(call("PUT /v1/agent/check/register", "{'Name': 'x', 'TTL': '1h', 'ServiceID': 'none'}"))
+                .startsWith("400");
+        assertThat(call("PUT /v1/agent/check/deregister/none", "")).startsWith("200");
+    }
+
+    @Test
     void rejectsScriptsWebPagesLargeBodiesAndOtherApis() throws Exception {
         assertThat(call("PUT /v1/agent/check/register", "{'Name': 'x', 'Args': ['true'], 'Interval': '1s'}"))
                 .startsWith("400")

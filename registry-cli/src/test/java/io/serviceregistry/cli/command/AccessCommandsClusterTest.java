@@ -112,7 +112,9 @@ class AccessCommandsClusterTest {
         String anonymous = "Host: localhost";
         String shop = anonymous + "\r\nX-Consul-Token: "
                 + Files.readString(folder.resolve("shop.token")).strip();
-        Files.writeString(folder.resolve("db.hcl"), "service { name = \"db\" }");
+        Files.writeString(
+                folder.resolve("db.hcl"),
+                "service { name = \"db\", check { ttl = \"1h\" } }\ncheck { name = \"disk\", ttl = \"1h\" }");
         AgentProcess agent = new AgentProcess(
                 folder.resolve("agent"),
                 List.of(("--address=" + address
@@ -132,10 +134,37 @@ class AccessCommandsClusterTest {
                                     agent.call("PUT /v1/agent/service/deregister/shop", anonymous, ""),
                                     agent.call("PUT /v1/agent/service/deregister/db", shop, ""),
                                     agent.call("PUT /v1/agent/service/register", shop, "{'Name': 'shop', 'ID': 'db'}"),
+                                    agent.call("PUT /v1/agent/check/deregister/disk", shop, ""),
+                                    agent.call("PUT /v1/agent/check/pass/service:db", shop, ""),
+                                    agent.call("PUT /v1/agent/maintenance?enable=true", shop, ""),
                                     agent.call("PUT /v1/agent/leave", shop, "")))
                             .allMatch(response -> response.startsWith("403")));
+
+            // The registry lets the caller reuse the ids of db for its own service. That gives it no control over db.
+            String sameIds =
+                    "{'Node': 'host', 'SkipNodeUpdate': true, 'Service': {'Service': 'shop', 'ID': '%s'}, 'Checks': [%s]}";
+            assertThat(agent.call("PUT /v1/catalog/register", shop, sameIds.formatted("db", "")))
+                    .startsWith("200");
+            assertThat(agent.call("PUT /v1/agent/service/maintenance/db?enable=true", shop, ""))
+                    .startsWith("403");
+            assertThat(agent.call(
+                            "PUT /v1/catalog/register",
+                            shop,
+                            sameIds.formatted("x", "{'CheckID': 'service:db', 'Name': 'c', 'ServiceID': 'x'}")))
+                    .startsWith("200");
+            assertThat(agent.call("PUT /v1/agent/service/deregister/db", shop, ""))
+                    .startsWith("40");
             run(0, "instance db host/db" + ANA);
             run(0, "instance shop host/shop" + ANA);
+
+            run(0, "token create admin --allow register:db --allow register:host --out ~/admin.token" + ANA);
+            String admin = anonymous + "\r\nX-Consul-Token: "
+                    + Files.readString(folder.resolve("admin.token")).strip();
+            for (String path : List.of("check/pass/service:db", "check/deregister/disk", "service/deregister/db")) {
+                eventually()
+                        .untilAsserted(() -> assertThat(agent.call("PUT /v1/agent/" + path, admin, ""))
+                                .startsWith("200"));
+            }
         } finally {
             agent.process.destroyForcibly().onExit().join();
         }

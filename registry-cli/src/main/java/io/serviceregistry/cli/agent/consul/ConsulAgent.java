@@ -30,6 +30,8 @@ import java.util.function.Supplier;
  */
 public final class ConsulAgent {
     private static final long TICK_MILLIS = 100;
+    /** TTL checks that expire within one step share a sync, which bounds the syncs per tick. */
+    private static final long EXPIRY_STEP_MILLIS = 10;
     /** Interval at which the results of TTL checks are saved. Registrations are saved before they are acknowledged. */
     private static final long SAVE_MILLIS = 1_000;
 
@@ -77,7 +79,7 @@ public final class ConsulAgent {
         state = new LocalConsulState(checks, upstream, upstream.consulNode(), clock);
         stateFile = new ConsulAgentStateFile(
                 options.dataDirectory().resolve("consul-node-" + state.node() + ".json"), clock);
-        catalog = new ConsulCatalogWriter(upstream, log);
+        catalog = new ConsulCatalogWriter(upstream, options.ttl(), log);
         antiEntropy =
                 new ConsulAntiEntropy(state, catalog, clock, options.ttl().multipliedBy(TTLS_PER_COMPARISON), log);
         writes = new ConsulAgentWrites(
@@ -175,6 +177,7 @@ public final class ConsulAgent {
     /** Removes the node and its services from the catalog for good, if the caller has the permission. The saved state remains. */
     public CompletableFuture<ConsulReply> leave(ConsulCredential caller) {
         return onSyncThread(() -> {
+            writes.authorize("", ConsulCredential.AGENT, caller);
             ConsulReply reply = heartbeat.leave(caller);
             stopping |= reply.isOk();
             return reply;
@@ -227,6 +230,16 @@ public final class ConsulAgent {
     }
 
     private void tick() {
+        // A TTL that ends before the next tick gets a sync of its own, so that the catalog does not show the check as
+        // passing meanwhile.
+        state.checks().stream()
+                .map(LocalConsulCheck::timeLeft)
+                .filter(left -> !left.isZero() && left.toMillis() < TICK_MILLIS)
+                .map(left -> (left.toMillis() / EXPIRY_STEP_MILLIS + 1) * EXPIRY_STEP_MILLIS)
+                .distinct()
+                .forEach(millis -> {
+                    var unused = syncThread.schedule(antiEntropy::sync, millis, TimeUnit.MILLISECONDS);
+                });
         for (LocalConsulCheck check : state.checks()) {
             if (check.isCriticalTooLong()) {
                 state.findService(check.definition.serviceId()).ifPresent(service -> {

@@ -25,7 +25,10 @@ public final class ConsulAgentReads {
         return checks.findJson()
                 .map(json -> {
                     json.forEachEntry((id, entry) -> state.findCheck(id).ifPresent(check -> {
-                        if (entry instanceof ObjectNode object) {
+                        // Another caller's service can have a check with the same id, and must not show this one's
+                        // output.
+                        if (entry instanceof ObjectNode object
+                                && entry.path("ServiceName").asText().equals(serviceName(check))) {
                             putResult(object, check);
                         }
                     }));
@@ -59,17 +62,19 @@ public final class ConsulAgentReads {
                         .put("Name", definition.name())
                         .put("Notes", definition.notes())
                         .put("ServiceID", definition.serviceId())
-                        .put(
-                                "ServiceName",
-                                state.findService(definition.serviceId())
-                                        .map(LocalConsulService::name)
-                                        .orElse(""))
+                        .put("ServiceName", serviceName(check))
                         .put("Status", check.result().statusName())
                         .put("Output", "");
                 putResult(entry, check);
             }
         }
         return new ConsulReply(200, json.toString());
+    }
+
+    private String serviceName(LocalConsulCheck check) {
+        return state.findService(check.definition.serviceId())
+                .map(LocalConsulService::name)
+                .orElse("");
     }
 
     private static void putResult(ObjectNode entry, LocalConsulCheck check) {

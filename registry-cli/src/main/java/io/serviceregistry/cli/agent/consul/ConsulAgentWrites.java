@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The agent knows no permissions, so it first sends a change to the registry with the caller's token, and applies it only if the
  * registry does. While the registry is unavailable, a caller may add entries, and change those that were registered with its own token.
  * Anti-entropy writes such a change later, with that token.
+ *
+ * <p>Only a registration proves a permission. Any other write names its target by id, and succeeds if the caller cannot see that entry or
+ * has registered another one with the same id. Such a write is therefore preceded by {@link #authorize}.
  */
 public final class ConsulAgentWrites {
     private final LocalConsulState state;
@@ -52,11 +55,9 @@ public final class ConsulAgentWrites {
         if (previous.isEmpty() && state.services().size() >= LocalConsulState.MAX_ENTRIES) {
             throw full("services");
         }
-        if (previous.isPresent()
-                && !previous.get().name().equals(definition.name())
-                && !identity.areSame(previous.get().owner(), caller)) {
+        if (previous.isPresent() && !previous.get().name().equals(definition.name())) {
             // The permission for the new name does not cover the service that it replaces.
-            requireWritable(previous.get(), caller);
+            authorize(definition.id(), previous.get().owner(), caller);
         }
         LocalConsulService service = new LocalConsulService(
                 definition.json(),
@@ -72,11 +73,8 @@ public final class ConsulAgentWrites {
         if (service == null) {
             return;
         }
-        if (!identity.areSame(service.owner(), caller)) {
-            requireWritable(service, caller);
-        }
-        ConsulReply reply = catalog.deregister(id, caller);
-        if (reply.status() != 404 && !isApplied(reply, service.owner(), caller)) {
+        authorize(id, service.owner(), caller);
+        if (!isApplied(catalog.deregister(id, caller), service.owner(), caller)) {
             antiEntropy.onRemoved(caller);
         }
         state.removeService(id);
@@ -96,12 +94,17 @@ public final class ConsulAgentWrites {
             return;
         }
         LocalConsulService service = state.findService(definition.serviceId())
-                .orElseThrow(() -> ConsulRequestException.unknown("service", definition.serviceId()));
+                .orElseThrow(() ->
+                        new ConsulRequestException(400, "ServiceID \"" + definition.serviceId() + "\" does not exist"));
         putService(service, merge(state.checksOf(service.id()), List.of(check)), service.owner(), caller);
     }
 
+    /** Deregisters a check. An unknown id is not an error. */
     public void deregisterCheck(String id, ConsulCredential caller) {
-        LocalConsulCheck check = requireCheck(id);
+        LocalConsulCheck check = state.findCheck(id).orElse(null);
+        if (check == null) {
+            return;
+        }
         LocalConsulService service =
                 state.findService(check.definition.serviceId()).orElse(null);
         if (service != null) {
@@ -111,22 +114,21 @@ public final class ConsulAgentWrites {
             putService(service, others, service.owner(), caller);
             return;
         }
-        ConsulReply reply = catalog.deregisterCheck(id, caller);
-        if (reply.status() != 404 || !identity.areSame(check.owner, caller)) {
-            var unused = isApplied(reply, check.owner, caller);
-        }
+        authorize("", check.owner, caller);
+        var unused = isApplied(catalog.deregisterCheck(id, caller), check.owner, caller);
         state.remove(check);
         antiEntropy.onRemoved(caller);
     }
 
     /** Records the result of a TTL check. */
     public void report(String id, CheckStatus status, String output, ConsulCredential caller) {
-        LocalConsulCheck check = requireCheck(id);
+        LocalConsulCheck check = state.findCheck(id).orElseThrow(() -> ConsulRequestException.unknown("check", id));
         if (!check.isTtl()) {
             throw new ConsulRequestException(500, "CheckID \"" + id + "\" does not have associated TTL");
         }
         LocalConsulCheck.Result result = new LocalConsulCheck.Result(status, output);
         ConsulCredential owner = identity.areSame(check.reporter(), caller) ? caller : state.ownerOf(check);
+        authorize(check.definition.serviceId(), owner, caller);
         if (isApplied(withRepair(() -> catalog.update(id, result, caller)), owner, caller)) {
             antiEntropy.onReported(id, result);
         }
@@ -138,6 +140,10 @@ public final class ConsulAgentWrites {
         if (!serviceId.isEmpty() && state.findService(serviceId).isEmpty()) {
             throw ConsulRequestException.unknown("service", serviceId);
         }
+        authorize(
+                serviceId,
+                state.findService(serviceId).map(LocalConsulService::owner).orElse(ConsulCredential.AGENT),
+                caller);
         ConsulReply reply = withRepair(() -> catalog.setMaintenance(serviceId, reason, caller));
         if (!reply.isOk()) {
             throw new ConsulRequestException(reply.status(), reply.body());
@@ -192,6 +198,28 @@ public final class ConsulAgentWrites {
         antiEntropy.onRemoved(service.owner());
     }
 
+    /**
+     * Throws unless the caller is the owner, or may change the service or, if the id is empty, the node. The registry decides that when the
+     * agent repeats the service's registration or the node's heartbeat with the caller's token.
+     */
+    void authorize(String serviceId, ConsulCredential owner, ConsulCredential caller) {
+        if (identity.areSame(owner, caller)) {
+            return;
+        }
+        LocalConsulService service = state.findService(serviceId).orElse(null);
+        if (service == null) {
+            var unused = isApplied(catalog.renewNode(caller), owner, caller);
+            return;
+        }
+        ConsulReply reply = catalog.register(service, state.checksOf(serviceId), caller);
+        if (reply.status() == 400 && catalog.lacksService(serviceId, service.owner())) {
+            return; // any caller may change a service that the registry rejects as invalid
+        }
+        var unused = isApplied(reply, owner, caller);
+        antiEntropy.forgetService(
+                serviceId); // it now depends on the caller's permission for the node, so the owner registers it again
+    }
+
     private void putService(
             LocalConsulService service,
             List<LocalConsulCheck> checks,
@@ -242,14 +270,6 @@ public final class ConsulAgentWrites {
         return List.copyOf(byId.values());
     }
 
-    /** Verifies the caller's permission for a service by registering it unchanged. A deregistration succeeds without proving anything. */
-    private void requireWritable(LocalConsulService service, ConsulCredential caller) {
-        ConsulReply reply = catalog.register(service, state.checksOf(service.id()), caller);
-        if (reply.status() != 400) { // an invalid service is not in the catalog, and any caller may remove it
-            var unused = isApplied(reply, service.owner(), caller);
-        }
-    }
-
     /** Runs a write on an entry, and repeats it after a repair if the catalog has lost the entry. */
     private ConsulReply withRepair(Supplier<ConsulReply> write) {
         ConsulReply reply = write.get();
@@ -276,10 +296,6 @@ public final class ConsulAgentWrites {
                     500, "A script check cannot be registered while the registry is unavailable");
         }
         return applied;
-    }
-
-    private LocalConsulCheck requireCheck(String id) {
-        return state.findCheck(id).orElseThrow(() -> ConsulRequestException.unknown("check", id));
     }
 
     private static ConsulRequestException full(String entries) {

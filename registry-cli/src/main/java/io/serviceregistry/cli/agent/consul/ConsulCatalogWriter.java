@@ -28,11 +28,13 @@ final class ConsulCatalogWriter {
             new ConsulReply(500, "No known Consul servers: the registry does not accept the agent's heartbeats");
 
     private final ConsulUpstream upstream;
+    private final Duration nodeTtl;
     private final Consumer<String> log;
     /** False from a failed call or heartbeat until the next successful heartbeat, so that calls do not wait for one timeout after another. */
     private volatile boolean available;
 
-    ConsulCatalogWriter(ConsulUpstream upstream, Consumer<String> log) {
+    ConsulCatalogWriter(ConsulUpstream upstream, Duration nodeTtl, Consumer<String> log) {
+        this.nodeTtl = nodeTtl;
         this.log = log;
         this.upstream = upstream;
     }
@@ -51,6 +53,16 @@ final class ConsulCatalogWriter {
         ArrayNode list = json.putArray("Checks");
         checks.forEach(check -> list.add(toJson(check, "CheckID")));
         return put("agent/service/register?replace-existing-checks=true", json.toString(), credential);
+    }
+
+    /** Sends a heartbeat that changes no field of the node. */
+    ConsulReply renewNode(ConsulCredential credential) {
+        return put("agent/heartbeat", "{\"TTL\":\"" + nodeTtl.toMillis() + "ms\"}", credential);
+    }
+
+    /** Returns true if the registry reports that the node has no service with this id. */
+    boolean lacksService(String serviceId, ConsulCredential credential) {
+        return get("agent/service/" + encode(serviceId), credential).status() == 404;
     }
 
     ConsulReply registerNodeCheck(LocalConsulCheck check, ConsulCredential credential) {

@@ -216,7 +216,11 @@ final class ConsulProxyConnection extends SimpleChannelInboundHandler<HttpObject
                 HttpResponseStatus.valueOf(reply.status()),
                 Unpooled.wrappedBuffer(reply.body().getBytes(UTF_8)));
         response.headers()
-                .set("Content-Type", reply.isOk() ? "application/json" : "text/plain; charset=utf-8")
+                .set(
+                        "Content-Type",
+                        reply.isOk() && (reply.body().isEmpty() || reply.body().startsWith("{"))
+                                ? "application/json"
+                                : "text/plain; charset=utf-8")
                 .setInt("Content-Length", response.content().readableBytes())
                 .set("X-Content-Type-Options", "nosniff")
                 .set("Connection", keepAlive ? "keep-alive" : "close");

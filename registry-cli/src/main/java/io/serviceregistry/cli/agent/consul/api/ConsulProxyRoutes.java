@@ -88,6 +88,10 @@ final class ConsulProxyRoutes {
         }
         String target = escape(request.uri()).replaceFirst("^/+v1/+", "/v1/");
         String path = target.split("\\?", 2)[0];
+        if (path.equals("/")) { // health checks and start-up scripts probe this page
+            connection.respond(new ConsulReply(200, "Consul Agent"));
+            return;
+        }
         if (!CONSUL_PATH.matcher(path).matches() || DOT_SEGMENT.matcher(path).find()) {
             throw new ConsulRequestException(404, "No such path in the Consul API");
         }
