@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests and fuzzes the parsers of the Consul API. */
 class ConsulParsersFuzzTest {
@@ -106,6 +107,16 @@ class ConsulParsersFuzzTest {
         ParserFuzzer.text(ConsulParsersFuzzTest.class, String.join("|", matching), ConsulApiException.class, text -> {
             var unused = compile(text).test("web-12");
         });
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aRegularExpressionWhoseCaseFoldingWouldNeverEndIsRejected() {
+        for (String regex : List.of("(?i)\u1C80", "(?si:\\x{1c88})", "(?i)[a-\uFFFD]", "(?i)[^a-\\\u4E00]")) {
+            assertThatThrownBy(() -> compile(regex)).hasMessageContaining("with the flag i");
+        }
+        assertThat(compile("(?i)M\u00DCLLER-\u4E00.\\W[a-\u1C7F]")).accepts("m\u00FCller-\u4E00\u1C80 b");
+        assertThat(compile("[a-\uFFFD]")).accepts("\u1C80");
     }
 
     @Test

@@ -21,6 +21,15 @@ public final class ConsulFilterRegexes {
     /** A counted repetition. It can contain another one only if it follows a group, or a quotation that may be empty. */
     private static final Pattern REPETITION = Pattern.compile("([)E])?\\{(?:\\d+,)?(\\d{1,9}),?}");
 
+    private static final Pattern IGNORE_CASE = Pattern.compile("\\(\\?[msU]*i");
+
+    /**
+     * The letters U+1C80 to U+1C88, and the escapes and ranges that may include them. RE2/J never finishes folding their case, because its
+     * Unicode tables are older than those of the JDK: https://github.com/google/re2j/issues/168.
+     */
+    private static final Pattern UNFOLDABLE =
+            Pattern.compile("(?s)[\\x{1C80}-\\x{1C88}]|\\\\x\\{|\\[.*-\\\\?[\\x{1C80}-\\x{10FFFF}]");
+
     private final String field;
     private int instructions;
 
@@ -33,6 +42,10 @@ public final class ConsulFilterRegexes {
     public Predicate<String> compile(String regex) {
         if (regex.length() > MAX_LENGTH || maxCopies(regex) > MAX_INSTRUCTIONS) {
             throw tooLarge(regex);
+        }
+        if (IGNORE_CASE.matcher(regex).find() && UNFOLDABLE.matcher(regex).find()) {
+            throw invalid(
+                    regex, "with the flag i, no \\x{...}, no U+1C80 to U+1C88, and no range that ends above U+1C7F");
         }
         try {
             Pattern pattern = Pattern.compile(regex);
