@@ -36,7 +36,7 @@ final class HclParser {
 
     private HclParser(Path file, String text) {
         this.file = file;
-        this.text = text.replace("\r\n", "\n");
+        this.text = text.replace("\r\n", "\n").replace('\r', '\n');
     }
 
     /** Returns the top-level items as a mapping, or throws a {@link DefinitionException} that names the line and quotes no value. */

@@ -169,6 +169,13 @@ class ConsulAgentConfigTest {
     }
 
     @Test
+    void aCarriageReturnEndsAComment() {
+        assertThat(ConsulAgentConfig.parse(Path.of("a.hcl"), "# web\rservice { name = \"web\" }\r")
+                        .services())
+                .hasSize(1);
+    }
+
+    @Test
     void repeatedListsShareOneLimitSoThatTheSavedFormCanBeReadAgain() {
         String tags = "[" + "1,".repeat(6_000) + "1]";
         ConsulFields fields =
