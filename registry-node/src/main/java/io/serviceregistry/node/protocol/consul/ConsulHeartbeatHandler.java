@@ -105,8 +105,8 @@ record ConsulHeartbeatHandler(
             }
             return completedFuture(true);
         }
-        // The first output is stored at once, because it explains a check that has been failing from the start.
-        boolean due = check.output().isEmpty()
+        // The first output of a failing check is stored at once, because it explains a check that has been failing from the start.
+        boolean due = (check.output().isEmpty() && status != CheckStatus.PASSING)
                 || authorized.readView().state().timeMillis()
                                 - listing.view().instance().modifiedAtMillis()
                         >= OUTPUT_INTERVAL_MILLIS;
