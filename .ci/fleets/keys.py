@@ -192,7 +192,7 @@ class Patroni:
         self.loop.start()
 
     def run(self) -> None:
-        from patroni.dcs import DCSError
+        from patroni.exceptions import DCSError
 
         while not self.stopped.wait(1):
             try:

@@ -80,6 +80,15 @@
           <groupId>org.springframework.cloud</groupId>
           <artifactId>spring-cloud-starter-consul-config</artifactId>
         </dependency>
+        <!-- Spring Web and Jackson, which the Consul client needs and its starter omits. -->
+        <dependency>
+          <groupId>org.springframework</groupId>
+          <artifactId>spring-web</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter-json</artifactId>
+        </dependency>
       </dependencies>
     </profile>
     <profile>
