@@ -46,12 +46,22 @@ final class FieldValueParser {
 
     /** Parses standard or URL-safe Base64, with or without padding and line breaks. The error omits the value, which may be a secret. */
     private static ByteString bytes(String path, String text) {
+        String standard = text.replaceAll("[\\r\\n]", "").replace('-', '+').replace('_', '/');
+        byte[] bytes;
         try {
-            return ByteString.copyFrom(Base64.getDecoder()
-                    .decode(text.replaceAll("[\\r\\n]", "").replace('-', '+').replace('_', '/')));
+            bytes = Base64.getDecoder().decode(standard);
         } catch (IllegalArgumentException e) {
-            throw FieldValidationException.describing(path, "not Base64", "bytes encoded in Base64");
+            throw notBase64(path);
         }
+        // The decoder drops leftover bits, so it also accepts plain text that no encoder writes, such as "5s".
+        if (!Base64.getEncoder().encodeToString(bytes).startsWith(standard)) {
+            throw notBase64(path);
+        }
+        return ByteString.copyFrom(bytes);
+    }
+
+    private static FieldValidationException notBase64(String path) {
+        return FieldValidationException.describing(path, "not Base64", "bytes encoded in Base64");
     }
 
     static Boolean bool(String path, String text) {

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,20 @@ class LockAndKeyRoutesTest {
                 .DELETE());
 
         assertThat(rest.problem(response, 400, "INVALID_FIELD").toString()).contains("if_revision");
+    }
+
+    @Test
+    void rejectsPlainTextThatWouldBeStoredAsOtherBytes() throws Exception {
+        for (String text : List.of("5s", "10m", "no", "15", "production", "5s==")) {
+            assertThat(rest.problem(put(text), 400, "INVALID_FIELD").toString()).contains("not Base64");
+        }
+        for (String encoded : List.of("", "NXM=", "NXM", "MQ", "NXM=\\r\\n", "-_-_")) {
+            rest.ok(put(encoded));
+        }
+    }
+
+    private HttpResponse<String> put(String value) throws Exception {
+        return rest.send("PUT", NAMESPACE + "/keys/value", "{\"key\": \"a\", \"value\": \"" + value + "\"}");
     }
 
     private HttpResponse<String> acquire() throws Exception {
