@@ -26,8 +26,7 @@ record ScrapeTargetParameters(InstancesQuery query, Optional<String> endpoint) {
     static ScrapeTargetParameters read(QueryParams given) {
         for (String name : given.names()) {
             if (!NAMES.contains(name)) {
-                throw new FieldValidationException(
-                        name, given.get(name, ""), "a parameter that there is: one of " + NAMES);
+                throw new FieldValidationException(name, given.get(name, ""), "a known parameter: one of " + NAMES);
             }
             int times = given.getAll(name).size();
             if (times > 1) {

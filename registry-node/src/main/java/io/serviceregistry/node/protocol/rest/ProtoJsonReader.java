@@ -54,7 +54,7 @@ final class ProtoJsonReader {
             }
         }
         var names = message.getFields().stream().map(FieldDescriptor::getName).toList();
-        throw FieldValidationException.describing(path, value.toString(), "a field that there is: one of " + names);
+        throw FieldValidationException.describing(path, value.toString(), "a known field: one of " + names);
     }
 
     private static void set(Message.Builder message, FieldDescriptor field, String path, JsonNode json) {

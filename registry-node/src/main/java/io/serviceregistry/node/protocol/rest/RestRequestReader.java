@@ -119,6 +119,6 @@ final class RestRequestReader {
 
     private String expected() {
         List<String> names = new ArrayList<>(queryNames);
-        return names.isEmpty() ? "no parameters: the body says it all" : "a parameter that there is: one of " + names;
+        return names.isEmpty() ? "no parameters in the query" : "a known parameter: one of " + names;
     }
 }

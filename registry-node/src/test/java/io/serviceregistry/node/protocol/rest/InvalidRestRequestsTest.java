@@ -58,8 +58,8 @@ class InvalidRestRequestsTest {
                 REGISTER | {"instance": null} | instance.key.instance_id | 1..255 bytes
                 REGISTER | {"instance": 5} | instance | an object
                 REGISTER | {"instance": []} | instance | an object
-                REGISTER | {"colour": "red"} | colour | a field that there is: one of [request_id, instance,
-                REGISTER | {"instance": {"key": {"instance_id": "a", "port": 1}}} | instance.key.port | a field that there is
+                REGISTER | {"colour": "red"} | colour | a known field: one of [request_id, instance,
+                REGISTER | {"instance": {"key": {"instance_id": "a", "port": 1}}} | instance.key.port | a known field
                 REGISTER | {"instance": {"key": {"instance_id": 5}}} | instance.key.instance_id | a string
                 REGISTER | {"instance": {"key": {"instance_id": "a", "service": "orders"}}} | instance.key.service | payments, as in the path
                 REGISTER | {"instance": {"key": {"instance_id": "a"}, "weight": "x"}} | instance.weight | a whole number, 0..4294967295
@@ -94,13 +94,13 @@ class InvalidRestRequestsTest {
                 DELETE I1 | {"lease_id": "1"} | body | none
                 DELETE I1?lease_id=x | | lease_id | a whole number
                 DELETE I1?lease_id=1&lease_id=1 | | lease_id | at most one
-                DELETE I1?lease_ids=1 | | lease_ids | a parameter that there is: one of [request_id.client_id,
-                DELETE I1?key.service=orders | | key.service | a parameter that there is
+                DELETE I1?lease_ids=1 | | lease_ids | a known parameter: one of [request_id.client_id,
+                DELETE I1?key.service=orders | | key.service | a known parameter
                 PUT I1/override | {"status": "down", "service": {"service": "payments"}} | key.namespace | at most one of
                 PUT PAYMENTS/override | {"status": "down", "key": {"instance_id": "i-1"}} | service.namespace | at most one of
                 PUT PAYMENTS/override | {"status": "down", "key": {}, "zone": {}} | zone | at most one of
-                DELETE PAYMENTS/override?key.instance_id=i-1 | | key.instance_id | a parameter that there is
-                DELETE I1/override?zone.zone=a | | zone.zone | a parameter that there is
+                DELETE PAYMENTS/override?key.instance_id=i-1 | | key.instance_id | a known parameter
+                DELETE I1/override?zone.zone=a | | zone.zone | a known parameter
                 PUT /v1/namespaces/default/zones/a%2Fb/override | {"status": "down"} | zone.zone | 1..64 bytes
                 GET /v1/overrides?page_size=1001 | | page_size | 0..1000
                 GET PAYMENTS/instances?filter=some | | filter | one of [healthy, alive, all]
@@ -108,9 +108,9 @@ class InvalidRestRequestsTest {
                 GET PAYMENTS/instances?limit=100001 | | limit | 0..100000
                 GET PAYMENTS/instances?limit=-1 | | limit | a whole number
                 GET PAYMENTS/instances?with_lease_state=yes | | with_lease_state | true or false
-                GET PAYMENTS/instances?without_lease_state=true | | without_lease_state | a parameter that there is
+                GET PAYMENTS/instances?without_lease_state=true | | without_lease_state | a known parameter
                 GET PAYMENTS/instances?page_token=x&pageToken=x | | page_token | at most one
-                GET PAYMENTS/instances?read=local | | read | a parameter that there is
+                GET PAYMENTS/instances?read=local | | read | a known parameter
                 GET PAYMENTS/instances?read.min_revision=1 | | read.min_revision | consistency
                 GET PAYMENTS/instances?page_token=x | | INVALID_PAGE_TOKEN |
                 GET PAYMENTS/instances/a%20b | | key.instance_id | visible ASCII

@@ -115,7 +115,7 @@ class OpenApiDocumentTest {
                         assertThat(rest.get(address + '?' + written + "=" + wrong)
                                         .body())
                                 .as("%s of %s", written, path.getKey())
-                                .doesNotContain("a parameter that there is");
+                                .doesNotContain("a known parameter");
                     }
                     tried++;
                 }
