@@ -15,6 +15,8 @@ class ConsulFieldErrorsTest {
 
     private static final String CASES = """
         AGENT {'Port':1}                                      | Missing service name: set Name
+        AGENT {'Name':5}                                      | Request decode failed: Name: the number '5' (expected: a string)
+        AGENT {'Name':'a','Tags':'v1'}                        | Request decode failed: Tags: the string 'v1' (expected: an array)
         AGENT {'Name':'<40::>'}                               | Invalid Name: '<40::>' (expected: at most 255 characters, where
         AGENT {'Name':'a','ID':'<90:ä>'}                      | Invalid ID: 'ää
         AGENT {'Name':'a','ID':'a/','Check':{'TTL':'1s'}}     | Invalid ID: 'a/'

@@ -180,8 +180,14 @@ public final class ConsulJsonObject {
     }
 
     private static ConsulApiException typeError(String name, JsonNode value, String expected) {
-        return ConsulApiException.invalid("Request decode failed: " + name + ": "
-                + MessageEscaper.quote(value.toString()) + " (expected: " + expected + ')');
+        return ConsulApiException.invalid(
+                "Request decode failed: " + name + ": " + describe(value) + " (expected: " + expected + ')');
+    }
+
+    /** Describes a value for an error message, so that a number can be told from a string of digits. */
+    private static String describe(JsonNode value) {
+        return "the " + value.getNodeType().name().toLowerCase(Locale.ROOT) + ' '
+                + MessageEscaper.quote(value.isTextual() ? value.textValue() : value.toString());
     }
 
     private static String normalize(String name) {
