@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.serviceregistry.cli.command.common.InstallationPaths;
 import io.serviceregistry.cli.command.common.ProcessContext;
@@ -52,6 +53,19 @@ class RegistryCtlTest {
             CommandLine.ParseResult parsed = program().parseArgs(Arrays.copyOfRange(words, 1, words.length));
             assertThat(parsed.errors()).as(example).isEmpty();
         }
+    }
+
+    @Test
+    void optionsAfterTheProgramOfLockBelongToTheProgram() {
+        for (String line : List.of("lock job --try head -n 5 -h -- x", "lock --try job -- head -n 5 -h -- x")) {
+            CommandLine.ParseResult lock = program().parseArgs(line.split(" ")).subcommand();
+            assertThat(lock.hasMatchedOption("--try")).isTrue();
+            assertThat(lock.hasMatchedOption("-n")).isFalse();
+            List<String> command =
+                    lock.commandSpec().positionalParameters().get(1).getValue();
+            assertThat(command).containsExactly("head", "-n", "5", "-h", "--", "x");
+        }
+        assertThatThrownBy(() -> program().parseArgs("lock", "job", "--")).hasMessageContaining("COMMAND");
     }
 
     private CommandLine program() {

@@ -9,10 +9,15 @@ import io.serviceregistry.client.lock.LockClient;
 import io.serviceregistry.client.lock.LockSpec;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Stack;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +38,8 @@ public final class LockCliCommand extends CliCommand {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
-            description = "Program to run and its arguments, after --.")
+            parameterConsumer = RemainingArguments.class,
+            description = "Program to run and its arguments. Options of registryctl must come before the program.")
     private List<String> command = List.of();
 
     @Option(
@@ -72,6 +78,19 @@ public final class LockCliCommand extends CliCommand {
                                     ? locks.acquire(spec)
                                     : locks.tryAcquire(spec, limit).orElseThrow(this::busy),
                             command));
+        }
+    }
+
+    /** Passes everything after the program to the program. Otherwise its {@code -n 5} would select a lock in another namespace. */
+    static final class RemainingArguments implements IParameterConsumer {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli's interface has the Stack
+        public void consumeParameters(Stack<String> args, ArgSpec parameter, CommandSpec spec) {
+            List<String> remaining = new ArrayList<>();
+            while (!args.isEmpty()) {
+                remaining.add(args.pop());
+            }
+            parameter.setValue(remaining);
         }
     }
 
