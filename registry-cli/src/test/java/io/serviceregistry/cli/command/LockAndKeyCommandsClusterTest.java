@@ -66,6 +66,14 @@ class LockAndKeyCommandsClusterTest {
     }
 
     @Test
+    void failedConditionIsReportedByItsOption() {
+        run(0, "kv put existing 1");
+        assertThat(run(1, "kv put existing 2 --if-revision 0")).contains("the key existing already exists");
+        assertThat(run(1, "kv delete existing --if-revision 1")).contains("--if-revision 1: the key existing has");
+        assertThat(run(1, "kv put absent 1 --if-revision 0 --if-held free=1")).contains("--if-held free=1: the lock");
+    }
+
+    @Test
     void lostLockEndsTheWholeProcessTree() throws Exception {
         Process holder = lock("lost", STUBBORN, "--ttl=9s");
         long child = awaitPid(folder.resolve("child"));

@@ -16,6 +16,7 @@ import io.serviceregistry.cli.output.json.WriteResultJson;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.kv.ConditionFailedException;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.kv.KeyValueTransaction;
 import io.serviceregistry.client.kv.KeyWatch;
@@ -87,10 +88,24 @@ public final class KeyValueCliCommand extends CommandGroup {
                 transaction.ifHeld(held.substring(0, split), Long.parseLong(held.substring(split + 1)));
             }
             write.accept(transaction);
-            long written = transaction.commit();
+            long written;
+            try {
+                written = transaction.commit();
+            } catch (ConditionFailedException e) {
+                throw new ConditionFailedException(failedCondition(e) + "; nothing was changed", e.details(), e);
+            }
             session.print(
                     result().put("key", key).put("revision", written),
                     verb + ' ' + TerminalEscaper.escape(key) + ": revision " + written);
+        }
+
+        /** Names the option whose condition failed. The registry reports only its position in the transaction. */
+        private String failedCondition(ConditionFailedException failure) {
+            if (revision == null || !"0".equals(failure.details().metadata().get("condition"))) {
+                return "--if-held " + held + ": the lock is not held with this fencing token";
+            }
+            return "--if-revision " + revision + ": the key " + key
+                    + (revision == 0 ? " already exists" : " has another revision, or does not exist");
         }
     }
 

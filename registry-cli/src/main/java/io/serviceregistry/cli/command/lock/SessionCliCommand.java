@@ -48,7 +48,10 @@ public final class SessionCliCommand extends CommandGroup {
             })
     public static final class Close extends CliCommand {
 
-        @Parameters(index = "0", paramLabel = "ID", description = "Id of the session.")
+        @Parameters(
+                index = "0",
+                paramLabel = "ID",
+                description = "Numeric id of the session, as 'session list' prints it.")
         private long id;
 
         @Mixin
