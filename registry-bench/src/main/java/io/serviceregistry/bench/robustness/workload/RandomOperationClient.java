@@ -1,11 +1,5 @@
 package io.serviceregistry.bench.robustness.workload;
 
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import io.serviceregistry.bench.history.proto.Operation;
-import io.serviceregistry.bench.history.proto.Outcome;
-import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
-import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -24,20 +18,15 @@ import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.ReportedStatus;
-import io.serviceregistry.proto.v1.RequestId;
-import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A sequential client that performs random operations on a few contended instances, through healthy and faulty nodes, and records them in
@@ -45,31 +34,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RandomOperationClient {
     private static final int INSTANCES = 3;
-    private static final int MAX_ATTEMPTS = 4;
     private static final int MIN_PADDING = 1_000;
     private static final int MAX_PADDING = 3_000;
-    private static final long RETRY_NANOS = Duration.ofMillis(60).toNanos();
-    private static final Duration SHORT_DEADLINE = Duration.ofMillis(400);
-    private static final Duration LONG_DEADLINE = Duration.ofMillis(1_500);
-
-    /** The rejections that are not stored for deduplication, so that another attempt of the same request may have a different result. */
-    private static final List<String> TRANSIENT_REJECTIONS =
-            List.of("DEADLINE_PASSED", "TOO_MANY_REQUESTS_REMEMBERED", "FEATURE_LEVEL_TOO_LOW", "REQUEST_TOO_OLD");
 
     private final int number;
-    private final List<SingleNodeClient> nodes;
+    private final RecordingClient client;
     private final ContendedServiceNames services;
     private final long maxThinkNanos;
     private final HistoryRecorder history;
     private final RandomGenerator random;
-    private final String id = UUID.randomUUID().toString();
     private final Map<InstanceKey, Long> leases = new HashMap<>();
     private final Map<InstanceKey, Long> revisions = new HashMap<>();
-    private long sequence;
-    private long registryTimeMillis;
-    private long revision;
     private int values;
-    private volatile boolean stopping;
 
     /**
      * @param maxThink the maximum think time between a response and the next request
@@ -82,7 +58,7 @@ public final class RandomOperationClient {
             HistoryRecorder history,
             RandomGenerator random) {
         this.number = number;
-        this.nodes = nodes;
+        this.client = new RecordingClient(number, nodes, history, random);
         this.services = services;
         this.maxThinkNanos = maxThink.toNanos();
         this.history = history;
@@ -91,12 +67,12 @@ public final class RandomOperationClient {
 
     /** Stops the client after its current operation. */
     public void stop() {
-        stopping = true;
+        client.stop();
     }
 
     /** Performs operations of all kinds until stopped, but only while {@code enabled} is true. */
     public void run(BooleanSupplier enabled) {
-        while (!stopping) {
+        while (!client.isStopping()) {
             LockSupport.parkNanos(random.nextLong(maxThinkNanos));
             if (enabled.getAsBoolean()) {
                 step(key());
@@ -106,7 +82,7 @@ public final class RandomOperationClient {
 
     /** Like {@link #run}, but only registers instances whose log entries span several sectors, without a pause. */
     public void runLargeWrites(BooleanSupplier enabled) {
-        while (!stopping) {
+        while (!client.isStopping()) {
             if (enabled.getAsBoolean()) {
                 register(key(), "x".repeat(random.nextInt(MIN_PADDING, MAX_PADDING)));
             } else {
@@ -150,7 +126,7 @@ public final class RandomOperationClient {
             default -> lease.setTtlMillis(1_500).setNeverRemove(true);
         }
         RegisterRequest.Builder request = RegisterRequest.newBuilder()
-                .setRequestId(nextId())
+                .setRequestId(client.nextId())
                 .setInstance(InstanceSpec.newBuilder()
                         .setKey(key)
                         .putMetadata("value", number + "-" + ++values + padding)
@@ -161,7 +137,7 @@ public final class RandomOperationClient {
         } else if (choice < 6 && leases.containsKey(key)) {
             request.setPreviousLeaseId(leases.get(key));
         }
-        RegisterResponse granted = perform(RegistrationServiceGrpc.getRegisterMethod(), request.build());
+        RegisterResponse granted = client.perform(RegistrationServiceGrpc.getRegisterMethod(), request.build());
         if (granted != null) {
             leases.put(key, granted.getLeaseId());
             revisions.put(key, granted.getHeader().getRevision());
@@ -176,12 +152,12 @@ public final class RandomOperationClient {
             }
         });
         if (request.getLeaseIdsCount() > 0) {
-            perform(RegistrationServiceGrpc.getRenewMethod(), request.build());
+            client.perform(RegistrationServiceGrpc.getRenewMethod(), request.build());
         }
     }
 
     private void update(InstanceKey key) {
-        var request = UpdateRequest.newBuilder().setRequestId(nextId()).setKey(key);
+        var request = UpdateRequest.newBuilder().setRequestId(client.nextId()).setKey(key);
         if (leases.containsKey(key) && random.nextBoolean()) {
             request.setLeaseId(leases.get(key));
         }
@@ -194,23 +170,24 @@ public final class RandomOperationClient {
             request.setStatus(
                     random.nextBoolean() ? ReportedStatus.REPORTED_STATUS_DRAINING : ReportedStatus.REPORTED_STATUS_UP);
         }
-        UpdateResponse updated = perform(RegistrationServiceGrpc.getUpdateMethod(), request.build());
+        UpdateResponse updated = client.perform(RegistrationServiceGrpc.getUpdateMethod(), request.build());
         if (updated != null) {
             revisions.put(key, updated.getModifiedRevision());
         }
     }
 
     private void deregister(InstanceKey key) {
-        var request = DeregisterRequest.newBuilder().setRequestId(nextId()).setKey(key);
+        var request =
+                DeregisterRequest.newBuilder().setRequestId(client.nextId()).setKey(key);
         if (leases.containsKey(key) && random.nextInt(4) > 0) {
             request.setLeaseId(leases.get(key));
         }
-        perform(RegistrationServiceGrpc.getDeregisterMethod(), request.build());
+        client.perform(RegistrationServiceGrpc.getDeregisterMethod(), request.build());
     }
 
     private void get(InstanceKey key) {
         var request = GetInstanceRequest.newBuilder().setKey(key).setRead(randomReadOptions());
-        GetInstanceResponse found = perform(DiscoveryServiceGrpc.getGetInstanceMethod(), request.build());
+        GetInstanceResponse found = client.perform(DiscoveryServiceGrpc.getGetInstanceMethod(), request.build());
         if (found != null) {
             revisions.put(key, found.getInstance().getModifiedRevision());
         }
@@ -226,85 +203,22 @@ public final class RandomOperationClient {
                 .setWithoutLeaseState(random.nextBoolean())
                 .setRead(randomReadOptions())
                 .build();
-        perform(DiscoveryServiceGrpc.getDiscoverMethod(), request);
+        client.perform(DiscoveryServiceGrpc.getDiscoverMethod(), request);
     }
 
     private void list() {
         var request = ListServicesRequest.newBuilder().setPageSize(1_000).setRead(randomReadOptions());
-        perform(DiscoveryServiceGrpc.getListServicesMethod(), request.build());
+        client.perform(DiscoveryServiceGrpc.getListServicesMethod(), request.build());
     }
 
     private ReadOptions randomReadOptions() {
         ReadOptions.Builder read = ReadOptions.newBuilder();
         switch (random.nextInt(8)) {
-            case 0 -> read.setConsistency(Consistency.CONSISTENCY_AT_LEAST).setMinRevision(revision);
+            case 0 -> read.setConsistency(Consistency.CONSISTENCY_AT_LEAST).setMinRevision(client.revision());
             case 1 -> read.setConsistency(Consistency.CONSISTENCY_LOCAL);
             case 2 -> read.setConsistency(Consistency.CONSISTENCY_LOCAL).setMaxAgeMillis(500 + random.nextInt(2_000));
             default -> {} // linearizable
         }
         return read.build();
-    }
-
-    private RequestId nextId() {
-        sequence++;
-        return RequestId.newBuilder()
-                .setClientId(id)
-                .setSequence(sequence)
-                .setLowestUnanswered(sequence)
-                .setIssuedAtMillis(registryTimeMillis)
-                .build();
-    }
-
-    /**
-     * Sends a request and records its outcome. Returns the response, or null if the request did not succeed. Retries
-     * only requests with a request id: a retried renewal would be indistinguishable from a second one.
-     */
-    private <Q extends Message, R extends Message> @Nullable R perform(MethodDescriptor<Q, R> method, Q request) {
-        HistoryOp.Kind kind = HistoryOp.Kind.of(request);
-        Operation.Builder operation = kind.newOperation(request);
-        boolean isWrite = kind.isWrite();
-        int maxAttempts = isWrite && kind != HistoryOp.Kind.RENEW ? MAX_ATTEMPTS : 1;
-        boolean indeterminate = false;
-        operation.setClient(number).setCallNanos(history.nanos());
-        for (int attempt = 1; ; attempt++) {
-            SingleNodeClient node = nodes.get(random.nextInt(nodes.size()));
-            operation.setNode(node.node()).setAttempts(attempt);
-            try {
-                R response = node.call(method, request, random.nextInt(3) == 0 ? LONG_DEADLINE : SHORT_DEADLINE)
-                        .join();
-                var header = (ResponseHeader)
-                        response.getField(response.getDescriptorForType().findFieldByName("header"));
-                registryTimeMillis = Math.max(registryTimeMillis, header.getRegistryTimeMillis());
-                revision = Math.max(revision, header.getRevision());
-                history.succeeded(operation, header, response);
-                return response;
-            } catch (CompletionException failure) {
-                String reason = GrpcErrorDetailsReader.reason(failure);
-                Map<String, String> details = GrpcErrorDetailsReader.details(failure);
-                operation.setReason(reason);
-                if (isDefiniteRejection(reason, details, indeterminate)) {
-                    history.rejected(operation, details);
-                    return null;
-                }
-                history.failed(isWrite ? "write" : "read", reason);
-                indeterminate |= !isWrite || !"not_applied".equals(details.get("outcome"));
-                if (attempt == maxAttempts || stopping || random.nextInt(4) == 0) {
-                    history.completed(operation.setOutcome(
-                            indeterminate ? Outcome.OUTCOME_INDETERMINATE : Outcome.OUTCOME_NOT_APPLIED));
-                    return null;
-                }
-                LockSupport.parkNanos(RETRY_NANOS);
-            }
-        }
-    }
-
-    /**
-     * Returns true if an error is a definite rejection by the state machine, which carries a log index. A transient rejection only counts
-     * if no earlier attempt may still be applied.
-     */
-    private static boolean isDefiniteRejection(String reason, Map<String, String> details, boolean indeterminate) {
-        return details.containsKey("log_index")
-                && !reason.equals("REQUEST_TOO_OLD")
-                && (!indeterminate || !TRANSIENT_REJECTIONS.contains(reason));
     }
 }
