@@ -4,7 +4,9 @@ import io.serviceregistry.bench.load.ClientCredentials;
 import io.serviceregistry.client.NewMember;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.Rule;
 import io.serviceregistry.proto.v1.StatusResponse;
+import io.serviceregistry.proto.v1.Verb;
 import io.serviceregistry.testkit.MemberAddresses;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeJvmCommand;
@@ -68,6 +70,11 @@ public final class RegistryCluster extends NodeProcesses {
         return this;
     }
 
+    public RegistryCluster withKeyValueStore() {
+        withSettings(id -> "kv:\n  enabled: true\n");
+        return this;
+    }
+
     public RegistryCluster withDns(String node, int port) {
         withSettings(id -> id.equals(node) ? "dns:\n  enabled: true\n  port: " + port + '\n' : "");
         return this;
@@ -111,7 +118,7 @@ public final class RegistryCluster extends NodeProcesses {
         return operator;
     }
 
-    /** Returns the credentials of the load generator, which may register and discover. */
+    /** Returns the credentials of the load generator, which may register, discover, and use locks and keys. */
     public ClientCredentials credentials() {
         return operator.token().isEmpty() ? operator : operator.withToken(load.text());
     }
@@ -127,12 +134,16 @@ public final class RegistryCluster extends NodeProcesses {
         }
     }
 
-    /** Permits a token to register and discover. Waits until the cluster's feature level supports grants. */
+    /** Permits a token to register, discover, and use locks and keys. Waits until the cluster's feature level supports that. */
     public void authorize(GeneratedToken token) {
         ServerReadinessPoller.untilSuccess(addresses().get(0), operator, ServerReadinessPoller.INTERVAL, channel -> {
             var unused = AccessServiceGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(ServerReadinessPoller.DEADLINE)
-                    .setGrant(token.grant("*"));
+                    .setGrant(token.grant("*").toBuilder()
+                            .addRules(Rule.newBuilder()
+                                    .addAllVerbs(List.of(Verb.VERB_LOCK, Verb.VERB_KV_READ, Verb.VERB_KV_WRITE))
+                                    .setService("*"))
+                            .build());
         });
     }
 

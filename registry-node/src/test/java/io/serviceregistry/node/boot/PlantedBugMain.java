@@ -3,6 +3,10 @@ package io.serviceregistry.node.boot;
 import io.serviceregistry.node.boot.logging.LoggingConfigurator;
 import io.serviceregistry.node.config.NodeConfig;
 import io.serviceregistry.node.config.NodeConfigLoader;
+import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.kv.KeyOperation;
+import io.serviceregistry.node.core.kv.KeyTransaction;
+import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.fault.HaltingFaultHandler;
 import io.serviceregistry.node.fault.StartException;
 import io.serviceregistry.node.raft.FaultyRaftMembers;
@@ -60,7 +64,36 @@ public final class PlantedBugMain {
         UNCONDITIONAL_REGISTRATIONS {
             @Override
             public RatisNode raft(RaftSettings settings, RaftDependencies surroundings) throws IOException {
-                return FaultyRaftMembers.withUnconditionalRegistrations(settings, surroundings);
+                return FaultyRaftMembers.withAlteredCommands(
+                        settings, surroundings, command -> command.asAppliedAt(FeatureLevel.PROBES));
+            }
+        },
+        /** A transaction does not check its fencing token. */
+        UNFENCED_TRANSACTIONS {
+            @Override
+            public RatisNode raft(RaftSettings settings, RaftDependencies surroundings) throws IOException {
+                return FaultyRaftMembers.withAlteredCommands(
+                        settings,
+                        surroundings,
+                        command -> command instanceof KeyTransaction transaction
+                                ? new KeyTransaction(
+                                        transaction.namespace(),
+                                        transaction.operations().stream()
+                                                .filter(operation -> operation.type() != KeyOperation.Type.CHECK_LOCK)
+                                                .toList())
+                                : command);
+            }
+        },
+        /** Waiters are not queued, so a free lock goes to the next session that requests it. */
+        NO_LOCK_QUEUE {
+            @Override
+            public RatisNode raft(RaftSettings settings, RaftDependencies surroundings) throws IOException {
+                return FaultyRaftMembers.withAlteredCommands(
+                        settings,
+                        surroundings,
+                        command -> command instanceof AcquireLock acquire
+                                ? new AcquireLock(acquire.lock(), acquire.sessionId(), acquire.value(), false)
+                                : command);
             }
         },
         /** Linearizable reads use Ratis' read index instead of the node's own read barrier. */

@@ -3,7 +3,6 @@ package io.serviceregistry.node.raft;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.command.LogEntry;
 import io.serviceregistry.node.core.command.LoggedCommand;
-import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.lease.ExpireLeases;
 import io.serviceregistry.node.raft.storage.AcknowledgedIndexFile;
 import io.serviceregistry.node.raft.storage.RaftPaths;
@@ -19,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -133,9 +133,9 @@ public final class FaultyRaftMembers {
         return member(settings, deps, RatisProperties.of(settings), FaultyRaftMembers::current);
     }
 
-    /** Returns a member that drops the expected revision of each registration before apply. */
-    public static RatisNode withUnconditionalRegistrations(RaftSettings settings, RaftDependencies deps)
-            throws IOException {
+    /** Returns a member that alters each command between the log and apply. */
+    public static RatisNode withAlteredCommands(
+            RaftSettings settings, RaftDependencies deps, UnaryOperator<Command> alter) throws IOException {
         return member(
                 settings,
                 deps,
@@ -147,7 +147,7 @@ public final class FaultyRaftMembers {
                                 .map(logged -> new LoggedCommand(
                                         logged.request(),
                                         logged.notAfterMillis(),
-                                        logged.command().asAppliedAt(FeatureLevel.PROBES),
+                                        alter.apply(logged.command()),
                                         logged.caller()))
                                 .toList(),
                         entry.wallMillis()));

@@ -47,6 +47,7 @@ public final class HistoryChecker {
                     + history.operations().size() + " operations were checked");
         }
         check.checkLinearizability(history.operations());
+        FencedCounterChecker.check(history.operations(), check.report);
         if (logs.isEmpty()) {
             check.report.addUndecided("no logs: log positions, leases and watches were not checked");
         } else {

@@ -117,7 +117,7 @@ final class HistoryPartitioner {
                 add(op, service(key), new Read(seen, true, Optional.of(key.getInstanceId())));
             }
             case DISCOVER -> discover(op);
-            case LIST -> {} // spans several services
+            default -> {} // a listing spans several services, and locks and keys belong to none
         }
     }
 

@@ -13,6 +13,7 @@ import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.v1.ChangeReason;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.Instance;
+import io.serviceregistry.proto.v1.OpenSessionResponse;
 import io.serviceregistry.proto.v1.RegisterResponse;
 import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.Renewal;
@@ -43,6 +44,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     /** Additional expiry delay allowed per leader change, because a new leader must first find the due leases. */
     private static final long PER_LEADER_MILLIS = 1_000;
 
+    private static final String SESSION = "a session";
     private static final int MAX_VIOLATIONS = 100;
     private static final long ROUNDING_MILLIS = 2; // registry time is rounded to milliseconds at both ends
 
@@ -75,7 +77,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
         // A snapshot stores only the deadline of a lease, so the time of the last renewal is derived from it.
         for (LeaseRecord lease : model.leases()) {
             if (lease.hasDeadlineMillis()) {
-                String name = lease.getKey().getInstanceId();
+                String name = lease.hasSession() ? SESSION : lease.getKey().getInstanceId();
                 long ttl = lease.getTtlMillis();
                 leases.put(lease.getLeaseId(), new LeaseState(name, ttl, lease.getDeadlineMillis() - ttl));
             }
@@ -103,6 +105,13 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
             String name = effect.changes().get(0).name().toString();
             long ttl = command.getRegister().getSpec().getTtlMillis();
             leases.put(effect.outcome().getRegisteredLeaseId(), new LeaseState(name, ttl, nowMillis));
+        } else if (command.hasOpenSession() && effect.outcome().hasRegisteredLeaseId()) {
+            granted++;
+            leases.put(
+                    effect.outcome().getRegisteredLeaseId(),
+                    new LeaseState(SESSION, command.getOpenSession().getTtlMillis(), nowMillis));
+        } else if (command.hasExpire()) {
+            effect.locks().endedSessions().forEach(id -> expired(id, effect.position(), nowMillis));
         } else if (effect.outcome().hasRenewed()) {
             for (long leaseId : ResponseOrderChecker.renewedLeases(command)) {
                 LeaseState tracked = leases.get(leaseId);
@@ -165,7 +174,7 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
     /** Runs the final checks on the model that the replay produced, and returns all violations. */
     public List<GuaranteeViolation> finish(RegistryModel model) {
         for (LeaseRecord lease : model.leases()) {
-            boolean expired = isExpired(model.find(ModelInstanceKey.of(lease.getKey())));
+            boolean expired = lease.hasKey() && isExpired(model.find(ModelInstanceKey.of(lease.getKey())));
             long due = model.expiresAtMillis(lease);
             long overdue = expired ? 0 : model.nowMillis() - due;
             if (lease.hasDeadlineMillis() && overdue > maxLateness(due)) {
@@ -184,8 +193,9 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
         NavigableMap<ModelLogPosition, Long> seen = firstSeen();
         Map<Long, NavigableMap<ModelLogPosition, Long>> renewed = new HashMap<>();
         for (HistoryOp op : operations) {
-            if (op.isSuccess() && op.response() instanceof RegisterResponse registered) {
-                renewed.computeIfAbsent(registered.getLeaseId(), lease -> new TreeMap<>())
+            long grantedId = grantedLease(op);
+            if (grantedId != 0) {
+                renewed.computeIfAbsent(grantedId, lease -> new TreeMap<>())
                         .put(ResponseOrderChecker.position(op), op.callNanos());
             } else if (op.isSuccess() && op.response() instanceof RenewResponse renewals) {
                 for (Renewal one : renewals.getRenewalsList()) {
@@ -224,6 +234,16 @@ public final class LeaseExpiryChecker implements MergedRaftLog.Visitor {
             entry.setValue(earliest);
         }
         return returns;
+    }
+
+    /** Returns the id of the lease that an operation was granted, or 0. */
+    private static long grantedLease(HistoryOp op) {
+        return switch (op.kind()) {
+            case REGISTER -> ((RegisterResponse) op.response()).getLeaseId();
+            case OPEN_SESSION ->
+                ((OpenSessionResponse) op.response()).getSession().getId();
+            default -> 0;
+        };
     }
 
     private static boolean isAlive(Renewal renewal) {

@@ -11,6 +11,7 @@ import io.serviceregistry.bench.robustness.model.RegistryModel;
 import io.serviceregistry.proto.log.v1.ExportedEntry;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.log.v1.Rejected;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterResponse;
 import io.serviceregistry.proto.v1.DiscoverRequest;
@@ -63,6 +64,7 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
     private final Map<RequestKey, List<ModelCommandResult>> byRequest = new HashMap<>();
     private final List<GuaranteeViolation> violations = new ArrayList<>();
     private final Map<String, Integer> violationCounts = new HashMap<>();
+    private final LockAndKeyResponseChecker locksAndKeys = new LockAndKeyResponseChecker(this::violated);
     private int next;
     private int skipped;
     private int checked;
@@ -102,6 +104,7 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
     @Override
     public void after(ExportedEntry entry, List<ModelCommandResult> effects, RegistryModel model) {
         for (ModelCommandResult effect : effects) {
+            locksAndKeys.track(effect);
             if (effect.command().hasRequest()) {
                 byRequest
                         .computeIfAbsent(key(effect.command()), key -> new ArrayList<>(1))
@@ -128,6 +131,7 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
         for (; next < completed.size(); next++) {
             violated("AckedMeansDurable", completed.get(next), "is beyond the end of the log");
         }
+        locksAndKeys.finish();
         Set<RequestKey> logged = new HashSet<>(byRequest.keySet());
         uncommitted.stream()
                 .flatMap(entry -> entry.getEntry().getCommandsList().stream())
@@ -172,7 +176,9 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
         if (effect.reported().revision() != op.record().getRevision()) {
             violated("Linearizable", op, "is at revision " + effect.reported().revision() + " in the model");
         }
-        if (!matchesOutcome(op, effect.outcome())) {
+        if (op.kind().isOnLocksOrKeys()) {
+            locksAndKeys.checkWrite(op, effect.outcome());
+        } else if (!matchesOutcome(op, effect.outcome())) {
             violated("Linearizable", op, "has the outcome " + oneLine(effect.outcome()) + " in the model");
         }
     }
@@ -182,11 +188,9 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
             return command.hasRenew()
                     && renewedLeases(command).containsAll(op.renew().getLeaseIdsList());
         }
-        boolean kind = switch (op.kind()) {
-            case REGISTER -> command.hasRegister();
-            case UPDATE -> command.hasUpdate();
-            default -> command.hasDeregister();
-        };
+        boolean kind = op.kind() == HistoryOp.Kind.TRANSACT
+                ? command.hasKeyTransaction()
+                : command.getCommandCase().name().equals(op.kind().name());
         return kind && command.hasRequest() && key(op).equals(Optional.of(key(command)));
     }
 
@@ -201,12 +205,16 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
         return leases;
     }
 
+    static boolean matchesRejection(HistoryOp op, Rejected rejected) {
+        ErrorReason reason = ErrorReason.forNumber(rejected.getReason());
+        return reason != null
+                && reason.name().equals("ERROR_REASON_" + op.record().getReason())
+                && rejected.getDetail() == op.record().getDetail();
+    }
+
     private static boolean matchesOutcome(HistoryOp op, Outcome outcome) {
         if (outcome.hasRejected()) {
-            ErrorReason reason = ErrorReason.forNumber(outcome.getRejected().getReason());
-            return reason != null
-                    && reason.name().equals("ERROR_REASON_" + op.record().getReason())
-                    && outcome.getRejected().getDetail() == op.record().getDetail();
+            return matchesRejection(op, outcome.getRejected());
         }
         Message response = op.response();
         if (!op.isSuccess()) {
@@ -239,6 +247,10 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
     private void checkRead(HistoryOp op, RegistryModel model) {
         if (op.record().getRevision() != model.revision()) {
             violated("Linearizable", op, "is at revision " + model.revision() + " in the model");
+        }
+        if (op.kind().isOnLocksOrKeys()) {
+            locksAndKeys.checkRead(op, model);
+            return;
         }
         Object expected;
         Object found;
@@ -289,7 +301,7 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
         }
     }
 
-    private static String oneLine(Object shown) {
+    static String oneLine(Object shown) {
         return shown.toString().replaceAll("\\s+", " ").trim();
     }
 
@@ -352,12 +364,9 @@ public final class ResponseOrderChecker implements MergedRaftLog.Visitor {
     }
 
     private static Optional<RequestKey> key(HistoryOp op) {
-        return switch (op.kind()) {
-            case REGISTER -> Optional.of(key(op.register().getRequestId()));
-            case UPDATE -> Optional.of(key(op.update().getRequestId()));
-            case DEREGISTER -> Optional.of(key(op.deregister().getRequestId()));
-            default -> Optional.empty();
-        };
+        Message request = op.request();
+        return Optional.ofNullable(request.getDescriptorForType().findFieldByName("request_id"))
+                .map(field -> key((RequestId) request.getField(field)));
     }
 
     private static RequestKey key(RequestId id) {

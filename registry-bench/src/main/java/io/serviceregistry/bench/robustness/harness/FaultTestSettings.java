@@ -66,7 +66,7 @@ public record FaultTestSettings(
 
     /** Configures the cluster without starting it. */
     public RegistryCluster newCluster(NodeEnvironment site) {
-        return new RegistryCluster(RegistryCluster.ID, nodes, directory, java, settings, site);
+        return new RegistryCluster(RegistryCluster.ID, nodes, directory, java, settings, site).withKeyValueStore();
     }
 
     public boolean has(Mode mode) {

@@ -12,6 +12,7 @@ import io.serviceregistry.bench.robustness.workload.ConcurrentHttpWriters;
 import io.serviceregistry.bench.robustness.workload.ConcurrentReaders;
 import io.serviceregistry.bench.robustness.workload.ContendedServiceNames;
 import io.serviceregistry.bench.robustness.workload.HistoryRecorder;
+import io.serviceregistry.bench.robustness.workload.LockHolderClient;
 import io.serviceregistry.bench.robustness.workload.RandomNodeHttpClient;
 import io.serviceregistry.bench.robustness.workload.RandomOperationClient;
 import io.serviceregistry.bench.robustness.workload.ResumingWatcher;
@@ -40,14 +41,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The part of the workload that is recorded in the history: {@link RandomOperationClient}s that use all nodes or one node each, {@link ConcurrentReaders} on
- * every node, and three watches of all services. At the end, the checkers verify the history against the nodes' Raft logs.
+ * The part of the workload that is recorded in the history: {@link RandomOperationClient}s that use all nodes or one node each,
+ * {@link ConcurrentReaders} on every node, {@link LockHolderClient}s, and three watches of all services. At the end, the checkers verify
+ * the history against the nodes' Raft logs.
  */
 public final class RecordedWorkload implements AutoCloseable {
     private static final int CLIENTS = 12;
     private static final int LIGHT_CLIENTS = 3;
     private static final int CLIENTS_PER_NODE = 2;
     private static final int LARGE_WRITERS = 3;
+    private static final int LOCK_HOLDERS = 4;
+    private static final int LIGHT_LOCK_HOLDERS = 2;
     private static final Duration THINK = Duration.ofMillis(160);
     private static final Duration PER_NODE_THINK = Duration.ofMillis(80);
     private static final Duration READ = Duration.ofMillis(25);
@@ -70,6 +74,7 @@ public final class RecordedWorkload implements AutoCloseable {
     private final Optional<ConcurrentHttpWriters> httpWriters;
     private final List<RandomOperationClient> clients = new ArrayList<>();
     private final List<RandomOperationClient> largeWriters = new ArrayList<>();
+    private final List<LockHolderClient> lockHolders = new ArrayList<>();
     private final Map<String, ConcurrentReaders> readers = new LinkedHashMap<>();
     private final List<ResumingWatcher> watchers = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreadFactories.named("client"));
@@ -129,6 +134,9 @@ public final class RecordedWorkload implements AutoCloseable {
             largeWriters.add(new RandomOperationClient(
                     clients.size() + i, all, new ContendedServiceNames("large", 1), READ, history, seeds.split()));
         }
+        for (int i = 1; i <= (plan.has(Mode.LIGHT_LOAD) ? LIGHT_LOCK_HOLDERS : LOCK_HOLDERS); i++) {
+            lockHolders.add(new LockHolderClient(clients.size() + LARGE_WRITERS + i, all, history, seeds.split()));
+        }
     }
 
     private void add(
@@ -138,6 +146,7 @@ public final class RecordedWorkload implements AutoCloseable {
 
     void start() {
         clients.forEach(client -> threads.execute(() -> client.run(() -> !suspended)));
+        lockHolders.forEach(holder -> threads.execute(() -> holder.run(() -> !suspended)));
         tokens.ifPresent(threads::execute);
         httpWriters.ifPresent(threads::execute);
         watchers.forEach(ResumingWatcher::open);
@@ -227,6 +236,7 @@ public final class RecordedWorkload implements AutoCloseable {
     private void stopClients() {
         clients.forEach(RandomOperationClient::stop);
         largeWriters.forEach(RandomOperationClient::stop);
+        lockHolders.forEach(LockHolderClient::stop);
         tokens.ifPresent(TokenRevocationWorkload::stop);
         httpWriters.ifPresent(ConcurrentHttpWriters::stop);
         threads.shutdown();

@@ -7,6 +7,10 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.serviceregistry.bench.history.proto.Operation;
 import io.serviceregistry.bench.history.proto.Outcome;
+import io.serviceregistry.proto.v1.AcquireLockRequest;
+import io.serviceregistry.proto.v1.AcquireLockResponse;
+import io.serviceregistry.proto.v1.CloseSessionRequest;
+import io.serviceregistry.proto.v1.CloseSessionResponse;
 import io.serviceregistry.proto.v1.Consistency;
 import io.serviceregistry.proto.v1.DeregisterRequest;
 import io.serviceregistry.proto.v1.DeregisterResponse;
@@ -14,15 +18,27 @@ import io.serviceregistry.proto.v1.DiscoverRequest;
 import io.serviceregistry.proto.v1.DiscoverResponse;
 import io.serviceregistry.proto.v1.GetInstanceRequest;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
+import io.serviceregistry.proto.v1.GetKeyRequest;
+import io.serviceregistry.proto.v1.GetKeyResponse;
+import io.serviceregistry.proto.v1.GetLockRequest;
+import io.serviceregistry.proto.v1.GetLockResponse;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
+import io.serviceregistry.proto.v1.OpenSessionRequest;
+import io.serviceregistry.proto.v1.OpenSessionResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
 import io.serviceregistry.proto.v1.RegisterRequest;
 import io.serviceregistry.proto.v1.RegisterResponse;
+import io.serviceregistry.proto.v1.ReleaseLockRequest;
+import io.serviceregistry.proto.v1.ReleaseLockResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
+import io.serviceregistry.proto.v1.TransactRequest;
+import io.serviceregistry.proto.v1.TransactResponse;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import io.serviceregistry.proto.v1.UpdateResponse;
+import io.serviceregistry.proto.v1.WatchKeysRequest;
+import io.serviceregistry.proto.v1.WatchKeysResponse;
 import io.serviceregistry.testkit.Unchecked;
 import java.util.stream.Stream;
 
@@ -43,7 +59,15 @@ public record HistoryOp(Operation record, Kind kind) {
         DEREGISTER(DeregisterRequest.parser(), DeregisterResponse.parser()),
         GET(GetInstanceRequest.parser(), GetInstanceResponse.parser()),
         DISCOVER(DiscoverRequest.parser(), DiscoverResponse.parser()),
-        LIST(ListServicesRequest.parser(), ListServicesResponse.parser());
+        LIST(ListServicesRequest.parser(), ListServicesResponse.parser()),
+        OPEN_SESSION(OpenSessionRequest.parser(), OpenSessionResponse.parser()),
+        CLOSE_SESSION(CloseSessionRequest.parser(), CloseSessionResponse.parser()),
+        ACQUIRE_LOCK(AcquireLockRequest.parser(), AcquireLockResponse.parser()),
+        RELEASE_LOCK(ReleaseLockRequest.parser(), ReleaseLockResponse.parser()),
+        TRANSACT(TransactRequest.parser(), TransactResponse.parser()),
+        GET_LOCK(GetLockRequest.parser(), GetLockResponse.parser()),
+        GET_KEY(GetKeyRequest.parser(), GetKeyResponse.parser()),
+        WATCH_KEYS(WatchKeysRequest.parser(), WatchKeysResponse.parser());
 
         private final Parser<? extends Message> requests;
         private final Parser<? extends Message> responses;
@@ -71,7 +95,23 @@ public record HistoryOp(Operation record, Kind kind) {
         }
 
         public boolean isWrite() {
-            return this == REGISTER || this == RENEW || this == UPDATE || this == DEREGISTER;
+            return switch (this) {
+                case REGISTER,
+                        RENEW,
+                        UPDATE,
+                        DEREGISTER,
+                        OPEN_SESSION,
+                        CLOSE_SESSION,
+                        ACQUIRE_LOCK,
+                        RELEASE_LOCK,
+                        TRANSACT -> true;
+                case GET, DISCOVER, LIST, GET_LOCK, GET_KEY, WATCH_KEYS -> false;
+            };
+        }
+
+        /** Returns true for an operation on sessions, locks or keys. A renewal belongs to the catalog, even if it renews a session. */
+        public boolean isOnLocksOrKeys() {
+            return compareTo(OPEN_SESSION) >= 0;
         }
     }
 
@@ -133,6 +173,8 @@ public record HistoryOp(Operation record, Kind kind) {
             case GET -> get().getRead();
             case DISCOVER -> discover().getRead();
             case LIST -> list().getRead();
+            case GET_LOCK -> ((GetLockRequest) request()).getRead();
+            case GET_KEY -> ((GetKeyRequest) request()).getRead();
             default -> ReadOptions.getDefaultInstance();
         };
     }

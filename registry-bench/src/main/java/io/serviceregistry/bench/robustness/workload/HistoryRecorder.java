@@ -7,6 +7,7 @@ import io.serviceregistry.bench.history.proto.TokenUse;
 import io.serviceregistry.bench.history.proto.WatchPiece;
 import io.serviceregistry.bench.load.GrpcErrorDetailsReader;
 import io.serviceregistry.bench.robustness.checker.RobustnessReport;
+import io.serviceregistry.bench.robustness.history.HistoryOp;
 import io.serviceregistry.bench.robustness.history.HistoryWriter;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** Records the requests and responses of the clients in a history file for the checkers, and tracks the clients' progress. Thread-safe. */
 public final class HistoryRecorder implements Closeable {
     /** The error metadata keys that hold the numeric detail of a rejection. A rejection has at most one of them. */
-    private static final List<String> DETAILS =
-            List.of("lease_id", "modified_revision", "limit", "required_level", "not_after_millis");
+    private static final List<String> DETAILS = List.of(
+            "lease_id", "modified_revision", "limit", "required_level", "not_after_millis", "session_id", "condition");
 
     private final HistoryWriter history;
     private final Set<String> faulty;
@@ -102,7 +103,8 @@ public final class HistoryRecorder implements Closeable {
     }
 
     private synchronized void count(Operation.Builder operation) {
-        boolean isRead = operation.hasGet() || operation.hasDiscover() || operation.hasList();
+        boolean isRead =
+                !HistoryOp.Kind.valueOf(operation.getRequestCase().name()).isWrite();
         boolean isDefinite = operation.getOutcome() == Outcome.OUTCOME_OK;
         lastLogIndex = Math.max(lastLogIndex, operation.getLogIndex());
         lastRevision = Math.max(lastRevision, operation.getRevision());

@@ -91,6 +91,25 @@ class PlantedFaultsClusterTest {
                 FaultSchedule.leader(1, 0, 0));
     }
 
+    /** The lost update must be visible in the clients' history alone, and not only as a difference from the model. */
+    @Test
+    void detectsAnUnfencedCounter() {
+        long startedNanos = System.nanoTime();
+        assertThat(violations(plan("UNFENCED_TRANSACTIONS"), FaultSchedule.leader(2, 2, 0)))
+                .anyMatch(violation -> violation.promise().equals("AtomicKeys")
+                        && violation.toString().contains("lost an update"));
+        found("a transaction does not check its fencing token", "AtomicKeys", startedNanos);
+    }
+
+    @Test
+    void detectsAnUnfairLock() {
+        assertDetected(
+                "the waiters of a lock are not queued",
+                "OneHolder",
+                plan("NO_LOCK_QUEUE"),
+                FaultSchedule.leader(1, 0, 0));
+    }
+
     @Test
     void termCheckMakesDelayedProposalsHarmless() {
         long startedNanos = System.nanoTime();
