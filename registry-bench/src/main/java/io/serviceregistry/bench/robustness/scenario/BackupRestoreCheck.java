@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 
 /**
  * Restores each node of a new cluster from a backup, and checks that every node has the source cluster's instances at the backup's
- * revision, and that the state digests match.
+ * revision, that locks and keys were restored correctly, and that the state digests match.
  */
 final class BackupRestoreCheck implements AutoCloseable {
     private static final String CLUSTER_ID = "restored";
@@ -30,7 +30,8 @@ final class BackupRestoreCheck implements AutoCloseable {
         this.backup = backup;
         Path directory = plan.directory().resolve("restored-" + nodes);
         RegistryCluster planned = new RegistryCluster(
-                CLUSTER_ID, nodes, directory, plan.java(), plan.settings(), NodeEnvironment.LOOPBACK);
+                        CLUSTER_ID, nodes, directory, plan.java(), plan.settings(), NodeEnvironment.LOOPBACK)
+                .withKeyValueStore();
         this.cluster = new ReconfigurableCluster(planned);
     }
 
@@ -51,6 +52,7 @@ final class BackupRestoreCheck implements AutoCloseable {
     }
 
     private void compare(String node) {
+        backup.locksAndKeys().verify(cluster.calls(node), what -> addViolation(node + " was restored and " + what));
         Map<InstanceKey, Instance> expected = durableFields(backup.content().values());
         Set<String> services =
                 backup.content().keySet().stream().map(InstanceKey::getService).collect(Collectors.toSet());

@@ -149,7 +149,8 @@ public final class MembershipScenario extends RobustnessScenario {
         String address = cluster.cluster().address(follower);
         during(
                 "a backup is taken from follower " + follower,
-                () -> taken[0] = BackupWithExpectedState.take(address, file, cluster.digests(), random));
+                () -> taken[0] = BackupWithExpectedState.take(
+                        cluster.calls(follower), address, file, cluster.digests(), random));
         BackupWithExpectedState backup = taken[0];
         report.count("backups of a follower under load", backup.attempts());
         BackupSummary summary = backup.summary();
