@@ -31,7 +31,6 @@ import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.WatchRequest;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -189,7 +188,7 @@ class AccessControlClusterTest {
             for (int i = 0; i < 10; i++) {
                 root.ok("POST", "n1", "/register", large);
             }
-            assertThat(List.of("n1", "n2")).allMatch(id -> firstIndexInTheLogOf(id) > missed);
+            assertThat(List.of("n1", "n2")).allMatch(id -> nodes.firstLogIndex(id) > missed);
         });
         nodes.start("n3");
         awaitConsistencyCheck();
@@ -257,19 +256,6 @@ class AccessControlClusterTest {
                         .as("%s", file)
                         .noneMatch(Files.readString(file, StandardCharsets.ISO_8859_1)::contains);
             }
-        }
-    }
-
-    /** Returns the first index of a node's Raft log, from the segment names {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
-    private long firstIndexInTheLogOf(String id) {
-        try (Stream<Path> files = Files.walk(directory.resolve(id))) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.startsWith("log_"))
-                    .mapToLong(name -> Long.parseLong(name.replaceAll("^\\D+|-.*", "")))
-                    .min()
-                    .orElse(0);
-        } catch (IOException | UncheckedIOException e) {
-            return 0; // a file was deleted during the listing
         }
     }
 

@@ -23,6 +23,7 @@ import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -364,6 +365,19 @@ final class InProcessCluster implements AutoCloseable {
         Field nextId = leases.getClass().getDeclaredField("nextId");
         nextId.setAccessible(true);
         nextId.setLong(leases, nextId.getLong(leases) + by);
+    }
+
+    /** Returns the first index of a node's Raft log, from the segment names {@code log_FIRST-LAST} and {@code log_inprogress_FIRST}. */
+    long firstLogIndex(String id) {
+        try (Stream<Path> files = Files.walk(directory.resolve(id))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.startsWith("log_"))
+                    .mapToLong(name -> Long.parseLong(name.replaceAll("^\\D+|-.*", "")))
+                    .min()
+                    .orElse(0);
+        } catch (IOException | UncheckedIOException e) {
+            return 0; // a file was deleted during the listing
+        }
     }
 
     private Node node(String id) {
