@@ -31,12 +31,12 @@ class DefinitionFileWatcherTest {
         InstanceDefinitionSet examples = new DefinitionFileWatcher(Path.of("../cluster-config/agent")).definitions();
 
         assertThat(examples.errors()).isEmpty();
-        // Only Docker's HEALTHCHECK yields a fixed result; a file cannot define one.
+        // These files can define neither a fixed result, which comes from Docker's HEALTHCHECK, nor an alias of a Consul definition.
         assertThat(CheckKind.class.getPermittedSubclasses())
                 .filteredOn(kind -> examples.instances().values().stream()
                         .flatMap(each -> each.checks().stream())
                         .noneMatch(check -> kind.isInstance(check.kind())))
-                .containsExactly(CheckKind.FixedResult.class);
+                .containsExactlyInAnyOrder(CheckKind.FixedResult.class, CheckKind.ConsulAlias.class);
     }
 
     @ParameterizedTest
