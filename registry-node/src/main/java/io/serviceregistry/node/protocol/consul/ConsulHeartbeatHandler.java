@@ -105,7 +105,7 @@ record ConsulHeartbeatHandler(
             }
             return completedFuture(true);
         }
-        // The first output of a failing check is stored at once, because it explains a check that has been failing from the start.
+        // The first output of a failing check is stored at once, because it explains the failure.
         boolean due = (check.output().isEmpty() && status != CheckStatus.PASSING)
                 || authorized.readView().state().timeMillis()
                                 - listing.view().instance().modifiedAtMillis()
