@@ -10,6 +10,7 @@ import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.TrustedProxies;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;

@@ -8,6 +8,7 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.protocol.consul;
+package io.serviceregistry.node.protocol.common;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.protocol.consul;
+package io.serviceregistry.node.protocol.common;
 
 import io.serviceregistry.node.time.Clock;
 import java.time.Duration;
@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Rate-limits warnings that clients can trigger: logs at most ten per minute, and each distinct text once per hour. Thread-safe. */
-final class RateLimitedLog {
+public final class RateLimitedLog {
     static final int MAX_LINES_PER_MINUTE = 10;
 
     private static final long MINUTE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -19,13 +19,13 @@ final class RateLimitedLog {
     private long minuteStartNanos;
     private int linesThisMinute;
 
-    RateLimitedLog(Consumer<String> log, Clock clock) {
+    public RateLimitedLog(Consumer<String> log, Clock clock) {
         this.log = log;
         this.clock = clock;
         this.minuteStartNanos = clock.monotonicNanos();
     }
 
-    void warn(String text) {
+    public void warn(String text) {
         if (admit(text)) {
             log.accept(text);
         }
