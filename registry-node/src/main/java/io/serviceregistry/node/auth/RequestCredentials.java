@@ -69,6 +69,13 @@ public final class RequestCredentials {
         return of(token.isPresent() ? List.of(BEARER + token.get()) : authorization, session);
     }
 
+    /** Returns these credentials with a token from the body of the request, unless that is blank or there is an {@code Authorization} header. */
+    public RequestCredentials withFallbackToken(String fallback) {
+        return hasAuthorizationHeader || fallback.isBlank()
+                ? this
+                : new RequestCredentials(BEARER + fallback, certificate);
+    }
+
     private static Optional<String> findPassword(String authorization) {
         if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
             return Optional.empty();

@@ -5,7 +5,12 @@ public final class TooManyWatchesException extends RuntimeException {
     private final int limit;
 
     public TooManyWatchesException(int limit) {
-        super(limit + " watches are open on this node already", null, false, false);
+        this(limit + " watches are open on this node already", limit);
+    }
+
+    /** Creates an exception for a limit other than the number of watches, which the message names. */
+    public TooManyWatchesException(String message, int limit) {
+        super(message, null, false, false);
         this.limit = limit;
     }
 

@@ -37,7 +37,7 @@ public final class WatchHub implements ChangeSubscriber {
     private final Supplier<CatalogView> current;
     private final Executor thread;
     private final Executor pool;
-    private final FairSlotPool<WatchSubscription> open;
+    private final FairSlotPool<WatchSlotOwner> open;
     private final SubscriptionIndex subscriptions = new SubscriptionIndex();
     private final WatchCounters counts = new WatchCounters();
     /** Held while changes are appended or the subscriptions are accessed. */
@@ -192,6 +192,19 @@ public final class WatchHub implements ChangeSubscriber {
         }
         enqueue(() -> register(subscription, start));
         return subscription;
+    }
+
+    /**
+     * Counts a stream that follows the change feed by itself against the limit of open watches.
+     *
+     * @return a task that frees the slot
+     * @throws TooManyWatchesException if the limit is reached and the caller has its fair share
+     */
+    public Runnable acquireSlot(String caller, WatchSlotOwner stream) {
+        if (!open.tryAdd(caller, stream)) {
+            throw new TooManyWatchesException(limits.maxWatches());
+        }
+        return () -> open.remove(caller, stream);
     }
 
     private void register(WatchSubscription subscription, WatchStartPoint start) {

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-public final class WatchSubscription {
+public final class WatchSubscription implements WatchSlotOwner {
     private static final Logger LOG = LoggerFactory.getLogger(WatchSubscription.class);
 
     /** Maximum number of steps in one run, after which the pool thread is yielded to other subscriptions. */
@@ -149,8 +149,8 @@ public final class WatchSubscription {
         authorizer.findDenial(current.get()).ifPresent(this::end);
     }
 
-    /** Closes the watch asynchronously, and reports {@code cause} to the watcher. */
-    void end(RuntimeException cause) {
+    @Override
+    public void end(RuntimeException cause) {
         closeCause = cause;
         wake();
     }

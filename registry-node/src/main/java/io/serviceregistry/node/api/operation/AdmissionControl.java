@@ -202,7 +202,8 @@ public final class AdmissionControl {
                 auditText);
     }
 
-    private void requireServing(boolean acceptsUnknownAge) {
+    /** Throws {@link NotServingException} if the caller must use another node. */
+    void requireServing(boolean acceptsUnknownAge) {
         if (stopping.isDone()) {
             throw stopping();
         }

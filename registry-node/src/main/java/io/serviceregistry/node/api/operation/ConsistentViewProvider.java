@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -82,13 +83,20 @@ public final class ConsistentViewProvider {
 
     private CompletableFuture<AuthorizedReadView> local(long maxAgeMillis) {
         AuthorizedReadView view = now();
+        return findTooOld(view, maxAgeMillis)
+                .map(CompletableFuture::<AuthorizedReadView>failedFuture)
+                .orElseGet(() -> CompletableFuture.completedFuture(view));
+    }
+
+    /** Returns the error for a local view that may be older than the given age, of which 0 means no limit. */
+    static Optional<NotFreshEnoughException> findTooOld(AuthorizedReadView view, long maxAgeMillis) {
         OptionalLong ageMillis = view.isAgeUnknown() ? OptionalLong.empty() : view.ageMillis();
         if (maxAgeMillis != 0 && (ageMillis.isEmpty() || ageMillis.getAsLong() > maxAgeMillis)) {
             String age = ageMillis.isEmpty() ? "unknown" : ageMillis.getAsLong() + " ms";
-            return CompletableFuture.failedFuture(new NotFreshEnoughException(
+            return Optional.of(new NotFreshEnoughException(
                     "the age of the local state is " + age + " (requested maximum: " + maxAgeMillis + " ms)"));
         }
-        return CompletableFuture.completedFuture(view);
+        return Optional.empty();
     }
 
     private CompletableFuture<AuthorizedReadView> atLeast(long revision, Duration timeout) {

@@ -63,6 +63,11 @@ public final class AdmittedRequest {
         return proof.identity();
     }
 
+    /** Returns the caller's name, or its address if it is anonymous. The name is trustworthy only if the request has been authorized. */
+    public String nameOrAddress() {
+        return identity().isAnonymous() ? caller.address() : identity().toString();
+    }
+
     /** Returns the caller's permissions in a view, or empty if its credentials are invalid in that view. */
     @SuppressWarnings("ReferenceEquality") // comparing all grants would cost more than the cache saves
     public Optional<Permissions> findPermissions(CatalogView view) {

@@ -58,12 +58,9 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
                 : requested;
     }
 
-    /** Returns the caller's name, or its address if it is anonymous. The name is trustworthy because the watch has been authorized. */
     @Override
     public String caller() {
-        return ticket.identity().isAnonymous()
-                ? ticket.caller().address()
-                : ticket.identity().toString();
+        return ticket.nameOrAddress();
     }
 
     @Override

@@ -1,0 +1,81 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.request.AdmittedRequest;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+
+/**
+ * An admitted stream that reads the catalog repeatedly, for services that its caller may change at any time. It holds one watch slot until it
+ * is closed. Thread-safe and non-blocking.
+ */
+public final class AuthorizedStream implements AutoCloseable {
+    private final AdmittedRequest ticket;
+    private final AuthorizedCatalogReader reads;
+    private final Duration maxAge;
+    private final Runnable releaseSlot;
+
+    AuthorizedStream(AdmittedRequest ticket, AuthorizedCatalogReader reads, Duration maxAge, Runnable releaseSlot) {
+        this.ticket = ticket;
+        this.reads = reads;
+        this.maxAge = maxAge;
+        this.releaseSlot = releaseSlot;
+    }
+
+    /**
+     * Returns this node's current view with the caller's permissions, which are empty if its token was revoked. Throws the error with which
+     * the stream must be closed if the node has stopped serving, its state is too old, or the caller's credentials have expired.
+     */
+    public AuthorizedReadView read() {
+        reads.admission().requireServing(false);
+        AuthorizedReadView now = reads.consistency().now();
+        ConsistentViewProvider.findTooOld(now, maxAge.toMillis()).ifPresent(tooOld -> {
+            throw tooOld;
+        });
+        if (!ticket.proof().stillValid().getAsBoolean()) {
+            throw AuthorizationException.permissionsChanged(ticket.identity());
+        }
+        return new AuthorizedReadView(
+                now.view(), now.ageMillis(), ticket.findPermissions(now.view()).orElse(Permissions.NONE));
+    }
+
+    /** Returns the error with which the stream must be closed if the caller may no longer discover any service in the view. */
+    public Optional<AuthorizationException> findRevocation(AuthorizedReadView from) {
+        return ticket.isAllowedBy(from.view())
+                ? Optional.empty()
+                : Optional.of(AuthorizationException.permissionsChanged(ticket.identity()));
+    }
+
+    /** Returns the error for a service that the caller may not discover. */
+    public AuthorizationException denial(ServiceKey service) {
+        return AuthorizationException.missingPermission(
+                ticket.identity(), discover(service).toString());
+    }
+
+    /** Records the services that the caller could not discover if access control were enforced, for the report of missing permissions. */
+    public void trackMissing(AuthorizedReadView from, Collection<ServiceKey> services) {
+        if (ticket.tracksPermissions(from.view())) {
+            ticket.trackMissing(
+                    from.view(),
+                    services.isEmpty()
+                            ? ticket.needs()
+                            : services.stream().map(AuthorizedStream::discover).toList());
+        }
+    }
+
+    /** Frees the watch slot. Idempotent. */
+    @Override
+    public void close() {
+        releaseSlot.run();
+    }
+
+    private static RequiredPermission discover(ServiceKey service) {
+        return RequiredPermission.of(AccessVerb.DISCOVER, service);
+    }
+}
