@@ -76,6 +76,7 @@
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <envoy-api.version>1.0.49</envoy-api.version>
     <error-prone.version>2.42.0</error-prone.version>
     <junit.version>5.14.4</junit.version>
     <!-- The last version that uses Jackson 2, as this project does. -->
@@ -337,6 +338,11 @@
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
         <version>${assertj.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.envoyproxy.controlplane</groupId>
+        <artifactId>api</artifactId>
+        <version>${envoy-api.version}</version>
       </dependency>
       <dependency>
         <groupId>io.swagger.parser.v3</groupId>

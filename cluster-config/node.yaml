@@ -291,6 +291,16 @@ dns:
   # domains. An empty value means this default.
   recursion-clients: 127.0.0.0/8, ::1
 
+# The xDS API for proxyless gRPC clients and Envoy, on the gRPC port.
+xds:
+  enabled: false
+  # The minimum time between two updates of one service. Changes within it are sent together.
+  push-interval: 100ms          # 1ms..1m
+  # The rate limit of all xDS responses of this node. Beyond it, clients get fewer updates, each with the newest state.
+  max-push-size-per-second: 20MB # 64KB..1GB
+  # The node closes its xDS streams if it has had no contact with a quorum for this long. 0s serves data of any age.
+  max-staleness: 15s            # 0s, or 3s..1h
+
 # The timeouts of the consecutive phases of a graceful shutdown.
 stop:
   # The time for in-flight calls to complete.

@@ -239,6 +239,12 @@
           <artifactId>swagger-parser-v3</artifactId>
           <scope>test</scope>
         </dependency>
+        <!-- Envoy's schema and validation rules. It repeats classes of proto-google-common-protos, so it must come later. -->
+        <dependency>
+          <groupId>io.envoyproxy.controlplane</groupId>
+          <artifactId>api</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
     <!-- Browser tests of the web UI. In a profile so that the 200 MB driver is downloaded only to run them. -->

@@ -253,7 +253,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule protobufStaysInCodecAndTransports = onlyIn(
-                    "codec peer net.listener protocol.common protocol.grpc " + HTTP_APIS,
+                    "codec peer net.listener protocol.common protocol.grpc protocol.xds " + HTTP_APIS,
                     "com.google.protobuf..",
                     "com.google.rpc..",
                     "io.serviceregistry.proto..")

@@ -78,9 +78,13 @@ record ClientProtocolServers(
         RequestMetrics calls = new RequestMetrics(metrics);
         List<BindableService> api =
                 PublicGrpcServices.of(operations, admission, cluster, consensus, threads.backups(), threads.rpc());
+        List<BindableService> services = new ArrayList<>(api);
+        if (config.xds().enabled()) {
+            services.add(XdsWiring.start(config.xds(), operations, admission, metrics, clock, threads.xds()));
+        }
         starter.open(new GrpcServer(
                 ListenerSettings.forClients(config, tls, quotas),
-                api.stream()
+                services.stream()
                         .<BindableService>map(service -> new InstrumentedGrpcService(service, calls, clock))
                         .toList(),
                 config.limits(),

@@ -26,6 +26,7 @@ import io.serviceregistry.node.config.section.ShutdownConfig;
 import io.serviceregistry.node.config.section.TlsConfig;
 import io.serviceregistry.node.config.section.WatchConfig;
 import io.serviceregistry.node.config.section.WebUiConfig;
+import io.serviceregistry.node.config.section.XdsConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.config.value.TrustedProxies;
@@ -62,6 +63,7 @@ public record NodeConfig(
         EurekaConfig eureka,
         ConsulConfig consul,
         DnsConfig dns,
+        XdsConfig xds,
         ShutdownConfig stop,
         LoggingConfig log,
         List<String> inputWarnings) {

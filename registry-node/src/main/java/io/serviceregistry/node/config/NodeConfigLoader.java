@@ -27,6 +27,7 @@ import io.serviceregistry.node.config.section.TlsConfig;
 import io.serviceregistry.node.config.section.TypedConfigReader;
 import io.serviceregistry.node.config.section.WatchConfig;
 import io.serviceregistry.node.config.section.WebUiConfig;
+import io.serviceregistry.node.config.section.XdsConfig;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.MessageEscaper;
 import io.serviceregistry.node.config.value.NodeTlsMode;
@@ -139,6 +140,7 @@ public final class NodeConfigLoader {
                 EurekaConfig.read(values),
                 ConsulConfig.read(values),
                 DnsConfig.read(values),
+                XdsConfig.read(values),
                 new ShutdownConfig(
                         values.duration("stop.drain"),
                         values.duration("stop.leadership"),

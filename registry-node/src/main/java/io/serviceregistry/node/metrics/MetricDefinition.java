@@ -111,6 +111,13 @@ public enum MetricDefinition {
     WATCH_CUT("registry.watch.cut", Kind.COUNTER, "Watches cancelled because the client read too slowly"),
     WATCH_RESYNCS("registry.watch.resyncs", Kind.COUNTER, "Watches that were resynced with a full snapshot, by reason"),
 
+    XDS_STREAMS("registry.xds.streams", Kind.GAUGE, "Open xDS streams"),
+    XDS_PENDING("registry.xds.pending.responses", Kind.GAUGE, "xDS responses that wait for the rate limit"),
+    XDS_RESPONSES("registry.xds.responses", Kind.COUNTER, "Responses sent to xDS clients"),
+    XDS_BYTES("registry.xds.sent.bytes", Kind.COUNTER, "Size of the responses sent to xDS clients"),
+    XDS_NACKS("registry.xds.nacks", Kind.COUNTER, "Responses that an xDS client rejected"),
+    XDS_OMISSIONS("registry.xds.omissions", Kind.COUNTER, "Names and instances omitted from xDS responses, by reason"),
+
     REQUESTS("registry.requests", Kind.COUNTER, "Completed requests, by protocol (door), operation and outcome"),
     REQUEST_TIME(
             "registry.request.duration",

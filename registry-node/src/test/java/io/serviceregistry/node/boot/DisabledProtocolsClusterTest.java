@@ -28,8 +28,8 @@ class DisabledProtocolsClusterTest {
         assertThat(Files.readAllLines(loaded))
                 .anyMatch(line -> line.startsWith(HttpServer.class.getName()))
                 .filteredOn(line -> line.matches(
-                        "(io.serviceregistry.node.(protocol.|sync.)?(consul|eureka|dns)|com.nimbusds)\\..*"))
-                .as("Consul, Eureka, DNS and JWT are off")
+                        "(io.serviceregistry.node.(protocol.|sync.)?(consul|eureka|dns|xds)|com.nimbusds)\\..*"))
+                .as("Consul, Eureka, DNS, xDS and JWT are off")
                 .isEmpty();
     }
 }

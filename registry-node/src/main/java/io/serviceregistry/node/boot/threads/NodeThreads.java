@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param certificates reloads the TLS and operator files, whose volume may hang
  * @param issuer fetches the signing keys of the JWT issuer
  * @param audit writes the audit log
+ * @param xds serves all xDS streams; its thread starts only if {@code xds.enabled} is set
  * @param watchdog monitors the Raft member and runs nothing else, so that no other task can delay it
  */
 public record NodeThreads(
@@ -58,6 +59,7 @@ public record NodeThreads(
         ScheduledThreadPoolExecutor certificates,
         ScheduledThreadPoolExecutor issuer,
         ScheduledThreadPoolExecutor audit,
+        ScheduledThreadPoolExecutor xds,
         ScheduledThreadPoolExecutor watchdog) {
     /** Maximum number of queued scrapes. Exceeds the scrapers of any cluster, and keeps a scrape from waiting until the next one is due. */
     private static final int MAX_WAITING_SCRAPES = 16;
@@ -93,6 +95,7 @@ public record NodeThreads(
                 scheduler(nodeId + "-certificates", faults),
                 scheduler(nodeId + "-issuer", faults),
                 scheduler(nodeId + "-audit", faults),
+                scheduler(nodeId + "-xds", faults),
                 scheduler(nodeId + "-watchdog", faults));
     }
 
@@ -163,5 +166,6 @@ public record NodeThreads(
         certificates.shutdownNow();
         issuer.shutdownNow();
         audit.shutdownNow();
+        xds.shutdownNow();
     }
 }

@@ -118,6 +118,10 @@ public final class ConfigKeys {
         keys.put(DnsConfig.WEIGHT_SCALE, "1");
         keys.put(DnsRecursionConfig.RECURSORS, "");
         keys.put(DnsRecursionConfig.CLIENTS, "127.0.0.0/8, ::1");
+        keys.put("xds.enabled", "false");
+        keys.put("xds.push-interval", "100ms");
+        keys.put("xds.max-push-size-per-second", "20MB");
+        keys.put("xds.max-staleness", "15s");
         keys.put("stop.drain", "5s");
         keys.put("stop.leadership", "3s");
         keys.put("stop.close", "10s");

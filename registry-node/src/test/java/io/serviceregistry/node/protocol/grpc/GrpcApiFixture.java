@@ -40,6 +40,7 @@ import io.serviceregistry.node.config.cluster.NodeAddresses;
 import io.serviceregistry.node.config.cluster.PortType;
 import io.serviceregistry.node.config.section.LimitsConfig;
 import io.serviceregistry.node.config.section.RateLimitConfig;
+import io.serviceregistry.node.config.section.XdsConfig;
 import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
@@ -53,7 +54,9 @@ import io.serviceregistry.node.peer.PeerGrpcService;
 import io.serviceregistry.node.peer.PeerGrpcService.ForwardedWriteHandler;
 import io.serviceregistry.node.peer.PeerGrpcService.ReadIndexProvider;
 import io.serviceregistry.node.peer.PeerServer;
+import io.serviceregistry.node.protocol.grpc.service.BidiStreamGrpcService;
 import io.serviceregistry.node.protocol.grpc.service.PublicGrpcServices;
+import io.serviceregistry.node.protocol.xds.XdsServer;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.replication.ConsensusView.Role;
 import io.serviceregistry.node.replication.WritePriority;
@@ -62,6 +65,7 @@ import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.ManualReadiness;
 import io.serviceregistry.node.testkit.PlaintextFixtures;
 import io.serviceregistry.node.testkit.ResponseMemoryFixtures;
+import io.serviceregistry.node.time.SystemClock;
 import io.serviceregistry.node.watch.WatchHub;
 import io.serviceregistry.node.watch.WatchLimits;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
@@ -97,6 +101,9 @@ public final class GrpcApiFixture implements AutoCloseable {
     public static final int MAX_WATCHES = 3;
     /** Size of the memory pool for unread responses. */
     public static final int RESPONSE_MEMORY_BYTES = 4 << 20;
+
+    public static final XdsConfig XDS = new XdsConfig(true, Duration.ofMillis(1), 1 << 30, Duration.ofSeconds(15));
+    private static final int XDS_HEAP_BYTES = 16 << 20;
 
     static final ClusterMember N1 =
             member("n1", "10.0.0.1", PortType.GRPC, PortType.PEER, PortType.RAFT, PortType.HTTP);
@@ -135,6 +142,10 @@ public final class GrpcApiFixture implements AutoCloseable {
     private final Executor backupThreads = task -> new Thread(task, "backup").start();
     public final ApiOperations useCases;
     public final List<BindableService> services;
+    public final XdsServer xds;
+    /** The services of the gRPC port: those of the public API, and xDS. */
+    final List<BindableService> allServices;
+
     final GrpcServer server;
     public final PeerServer peers;
     final ManagedChannel channel;
@@ -189,9 +200,12 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads));
         services = PublicGrpcServices.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
+        xds = XdsServer.start(XDS, useCases, admission, XDS_HEAP_BYTES, new SystemClock(), timer);
+        allServices = Stream.concat(services.stream(), Stream.of(new BidiStreamGrpcService(xds)))
+                .toList();
         server = new GrpcServer(
                 loopback("cluster.members[0].grpc", 0),
-                services,
+                allServices,
                 limits,
                 admission,
                 responseMemory,
@@ -277,7 +291,7 @@ public final class GrpcApiFixture implements AutoCloseable {
     }
 
     /** Returns a channel that sends the given bearer token with each call. */
-    Channel channel(String token) {
+    public Channel channel(String token) {
         return ClientInterceptors.intercept(channel, AuthFixtures.bearerInterceptor(token));
     }
 

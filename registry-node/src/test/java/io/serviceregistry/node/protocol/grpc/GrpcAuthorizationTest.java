@@ -12,6 +12,8 @@ import io.grpc.Status;
 import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.xds.TestXdsClient;
+import io.serviceregistry.node.protocol.xds.XdsServer;
 import io.serviceregistry.node.testkit.RequiredPermission;
 import io.serviceregistry.node.testkit.RequiredPermission.Verdict;
 import io.serviceregistry.proto.v1.KeepAliveResponse;
@@ -46,6 +48,7 @@ class GrpcAuthorizationTest {
             new Row("ListNamespaces", RequiredPermission.DISCOVER, ApiRequestKind.READ),
             new Row("ListChanges", RequiredPermission.DISCOVER, ApiRequestKind.READ),
             new Row("Watch", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
+            new Row("StreamAggregatedResources", RequiredPermission.DISCOVER, ApiRequestKind.WATCH),
             new Row("Status", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
             new Row("ListMembers", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
             new Row("ListClusterEvents", RequiredPermission.ANY_GRANT, ApiRequestKind.LOOK),
@@ -137,7 +140,7 @@ class GrpcAuthorizationTest {
     }
 
     private static Stream<MethodDescriptor<?, ?>> methods() {
-        return fixture.services.stream()
+        return fixture.allServices.stream()
                 .flatMap(service -> service.bindService().getServiceDescriptor().getMethods().stream());
     }
 
@@ -175,6 +178,9 @@ class GrpcAuthorizationTest {
     }
 
     private static <Q> Q validRequest(MethodDescriptor<Q, ?> method) throws Exception {
+        if (method.getFullMethodName().equals(XdsServer.METHOD)) {
+            return method.parseRequest(TestXdsClient.wildcardRequest().newInput());
+        }
         Message.Builder request = ((Message) method.parseRequest(InputStream.nullInputStream())).toBuilder();
         String name = request.getDescriptorForType().getName();
         String text = name.equals("RenewRequest") || name.equals("KeepAliveRequest")

@@ -1,0 +1,82 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
+import io.serviceregistry.node.protocol.common.BidiStreamMethod;
+import io.serviceregistry.node.protocol.grpc.CallerContext;
+import io.serviceregistry.node.protocol.grpc.ResponseMemoryInterceptor;
+import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Serves a {@link BidiStreamMethod} as a gRPC service, with the caller identity, memory limits and errors of every other call. */
+public record BidiStreamGrpcService(BidiStreamMethod method) implements BindableService {
+    @Override
+    public ServerServiceDefinition bindService() {
+        MethodDescriptor<ByteString, ByteString> descriptor = MethodDescriptor.newBuilder(
+                        ByteStringMarshaller.BYTES, ByteStringMarshaller.BYTES)
+                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                .setFullMethodName(method.fullName())
+                .build();
+        return ServerServiceDefinition.builder(Objects.requireNonNull(descriptor.getServiceName()))
+                .addMethod(descriptor, ServerCalls.asyncBidiStreamingCall(this::open))
+                .build();
+    }
+
+    private StreamObserver<ByteString> open(StreamObserver<ByteString> responses) {
+        ServerCallStreamObserver<ByteString> call = (ServerCallStreamObserver<ByteString>) responses;
+        call.disableAutoRequest();
+        BidiStreamMethod.Listener listener = method.open(
+                CallerContext.forStreamStart(), ResponseMemoryInterceptor.reservation(), new GrpcCall(call));
+        call.setOnReadyHandler(listener::onReady);
+        call.setOnCancelHandler(listener::onCancel);
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(ByteString request) {
+                listener.onRequest(request);
+            }
+
+            @Override
+            public void onError(Throwable cancellation) {
+                // The cancel handler has already run.
+            }
+
+            @Override
+            public void onCompleted() {
+                listener.onHalfClose();
+            }
+        };
+    }
+
+    private record GrpcCall(ServerCallStreamObserver<ByteString> call) implements BidiStreamMethod.Call {
+        @Override
+        public void requestNext() {
+            call.request(1);
+        }
+
+        @Override
+        public boolean isReady() {
+            return call.isReady();
+        }
+
+        @Override
+        public void send(ByteString response) {
+            call.onNext(response);
+        }
+
+        @Override
+        public void close(@Nullable Throwable cause) {
+            if (cause == null) {
+                call.onCompleted();
+            } else {
+                call.onError(UnaryResponder.error(cause, CallKind.READ));
+            }
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.serviceregistry.node.protocol.xds;
+
+import static io.serviceregistry.node.protocol.xds.XdsMessageWriter.message;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Encodes listeners, routes and clusters. They depend only on names, so they are the same whether or not a service has instances. */
+final class XdsConfigEncoder {
+    /** The name of the route configuration that selects among all services of the client's namespace by the Host header. */
+    static final String ALL_ROUTES = "~services";
+
+    private static final String CONNECTION_MANAGER =
+            "envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager";
+    private static final String ROUTER = "envoy.extensions.filters.http.router.v3.Router";
+    private static final String PROTOCOL_OPTIONS = "envoy.extensions.upstreams.http.v3.HttpProtocolOptions";
+    private static final int DISCOVERY_TYPE_EDS = 3;
+    private static final int API_VERSION_V3 = 2;
+
+    private XdsConfigEncoder() {}
+
+    /** Returns the listener, route configuration or cluster of a name. */
+    static XdsResource encode(XdsResourceType type, String name) {
+        return XdsResource.of(
+                type,
+                switch (type) {
+                    case LISTENER -> listener(name);
+                    case ROUTES -> routes(name);
+                    case CLUSTER -> cluster(name);
+                    case ENDPOINTS -> throw new IllegalArgumentException("endpoints depend on the catalog");
+                });
+    }
+
+    /**
+     * Returns a route configuration with a virtual host for each service. Envoy compares host names in lower case, and rejects the whole
+     * configuration if one occurs twice. So of names that differ only in case, the last one wins, which is the lower-case one if it exists.
+     *
+     * @param services the names in ascending order
+     */
+    static XdsResource allRoutes(List<String> services) {
+        Map<String, String> byHost = new TreeMap<>();
+        services.forEach(service -> byHost.put(service.toLowerCase(Locale.ROOT), service));
+        XdsMessageWriter routes = message().add(XdsField.ROUTES_NAME, ALL_ROUTES);
+        byHost.forEach((host, service) -> routes.add(XdsField.ROUTES_HOSTS, virtualHost(service, host, host + ":*")));
+        return XdsResource.of(XdsResourceType.ROUTES, routes);
+    }
+
+    /** Returns an API listener for gRPC. Its route is inline, which saves a round trip. */
+    private static XdsMessageWriter listener(String name) {
+        XdsMessageWriter router = message()
+                .add(XdsField.FILTER_NAME, "envoy.filters.http.router")
+                .add(XdsField.FILTER_CONFIG, message().packAs(ROUTER));
+        XdsMessageWriter manager = message()
+                .add(XdsField.HTTP_STAT_PREFIX, "registry")
+                .add(XdsField.HTTP_ROUTES, routes(name))
+                .add(XdsField.HTTP_FILTERS, router);
+        return message()
+                .add(XdsField.LISTENER_NAME, name)
+                .add(
+                        XdsField.LISTENER_API,
+                        message().add(XdsField.API_LISTENER_CONFIG, manager.packAs(CONNECTION_MANAGER)));
+    }
+
+    private static XdsMessageWriter routes(String name) {
+        return message().add(XdsField.ROUTES_NAME, name).add(XdsField.ROUTES_HOSTS, virtualHost(name, "*"));
+    }
+
+    private static XdsMessageWriter virtualHost(String cluster, String... domains) {
+        XdsMessageWriter host = message().add(XdsField.HOST_NAME, cluster);
+        for (String domain : domains) {
+            host.add(XdsField.HOST_DOMAINS, domain);
+        }
+        XdsMessageWriter route = message()
+                .add(XdsField.ROUTE_MATCH, message().add(XdsField.MATCH_PREFIX, ""))
+                .add(XdsField.ROUTE_ACTION, message().add(XdsField.ACTION_CLUSTER, cluster));
+        return host.add(XdsField.HOST_ROUTES, route);
+    }
+
+    /** Returns a cluster whose endpoints come from the same stream. Envoy calls it with its caller's HTTP version, which gRPC calls need. */
+    private static XdsMessageWriter cluster(String name) {
+        XdsMessageWriter source =
+                message().add(XdsField.SOURCE_ADS, message()).add(XdsField.SOURCE_API_VERSION, API_VERSION_V3);
+        XdsMessageWriter protocols =
+                message().add(XdsField.DOWNSTREAM_HTTP1, message()).add(XdsField.DOWNSTREAM_HTTP2, message());
+        XdsMessageWriter options = message().add(XdsField.OPTIONS_DOWNSTREAM_PROTOCOL, protocols);
+        return message()
+                .add(XdsField.CLUSTER_NAME, name)
+                .add(XdsField.CLUSTER_TYPE, DISCOVERY_TYPE_EDS)
+                .add(XdsField.CLUSTER_EDS, message().add(XdsField.EDS_SOURCE, source))
+                .add(
+                        XdsField.CLUSTER_PROTOCOL_OPTIONS,
+                        message()
+                                .add(XdsField.MAP_KEY, PROTOCOL_OPTIONS)
+                                .add(XdsField.MAP_VALUE, options.packAs(PROTOCOL_OPTIONS)));
+    }
+}

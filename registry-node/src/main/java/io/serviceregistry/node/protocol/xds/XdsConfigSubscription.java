@@ -1,0 +1,144 @@
+package io.serviceregistry.node.protocol.xds;
+
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A subscription to listeners, routes or clusters. Each response has all subscribed resources, and a client deletes a listener or cluster
+ * that is missing from it.
+ *
+ * <p>A wildcard subscription to clusters, and the route configuration {@code ~services}, list the services of the client's namespace. A
+ * wildcard subscription to listeners lists none, because Envoy cannot use the listeners of gRPC.
+ */
+final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNotifier.Listener {
+    private static final String WILDCARD = "*";
+
+    /** The bytes that looking at one service costs against the rate limit, even if no response results. */
+    private static final int SCAN_BYTES = 32;
+
+    private final SortedMap<String, Entry> entries = new TreeMap<>();
+    private final XdsChangeNotifier.ServiceList topic;
+    private boolean hadNames;
+    private boolean wildcard;
+    private boolean pending;
+
+    /** True if the client waits for a response even if nothing has changed. */
+    private boolean requested;
+
+    private long sentVersion;
+    private List<String> sentServices = List.of();
+
+    XdsConfigSubscription(XdsStream stream, XdsResourceType type) {
+        super(stream, type);
+        this.topic = new XdsChangeNotifier.ServiceList(stream.client().namespace());
+    }
+
+    /** Returns true if the responses list the services of the client's namespace. */
+    boolean listsServices() {
+        return wildcard && type != XdsResourceType.LISTENER;
+    }
+
+    @Override
+    boolean subscribe(Set<String> names) {
+        boolean routes = type == XdsResourceType.ROUTES;
+        String all = routes ? XdsConfigEncoder.ALL_ROUTES : WILDCARD;
+        hadNames |= !names.isEmpty();
+        // An empty list means a wildcard until the client has named a resource, and no subscription afterwards.
+        boolean wantsAll = names.contains(all) || (!hadNames && !routes);
+        boolean added = wantsAll && !wildcard;
+        wildcard = wantsAll;
+        if (listsServices()) {
+            stream.changes().addListener(topic, this);
+        } else {
+            stream.changes().removeListener(topic, this);
+            sentServices = List.of();
+        }
+        entries.keySet().retainAll(names);
+        for (String name : names) {
+            if (!name.equals(all) && !entries.containsKey(name)) {
+                entries.put(name, new Entry(name));
+                added = true;
+            }
+        }
+        requested |= added;
+        pending |= added;
+        return added;
+    }
+
+    @Override
+    Stream<XdsResourceName> names() {
+        return entries.values().stream().flatMap(entry -> Stream.ofNullable(entry.name));
+    }
+
+    @Override
+    public void onChange() {
+        invalidate();
+    }
+
+    @Override
+    void invalidate() {
+        pending = true;
+        schedule();
+    }
+
+    /** Wildcards have a flow of their own, so that their large responses do not delay the first responses to gRPC clients. */
+    @Override
+    Optional<Object> findPendingFlow() {
+        if (!pending || (!wildcard && entries.isEmpty())) {
+            return Optional.empty();
+        }
+        return Optional.of(listsServices() ? topic : type);
+    }
+
+    @Override
+    Optional<XdsResponse> nextResponse(AuthorizedReadView from) {
+        XdsResponse response = new XdsResponse(type, 0);
+        for (Entry entry : entries.values()) {
+            entry.findAllowed(from)
+                    .ifPresentOrElse(
+                            name -> response.add(stream.resources().config(type, entry.text), 0),
+                            () -> entry.addErrorTo(response));
+        }
+        List<String> services = listsServices() ? stream.wildcard().services(from) : List.of();
+        if (type == XdsResourceType.ROUTES && wildcard) {
+            response.add(XdsConfigEncoder.allRoutes(services), 0);
+        } else {
+            services.stream()
+                    .filter(service -> !entries.containsKey(service))
+                    .forEach(service -> response.add(stream.resources().config(type, service), 0));
+        }
+        if (!requested && response.version() == sentVersion) {
+            stream.pushes().charge((long) SCAN_BYTES * (entries.size() + services.size()));
+            pending = false;
+            return Optional.empty();
+        }
+        response.whenSent(() -> recordSent(response.version(), services));
+        return Optional.of(response);
+    }
+
+    private void recordSent(long version, List<String> services) {
+        if (type == XdsResourceType.CLUSTER && wildcard) {
+            // Envoy does not use a new cluster until it gets endpoints, even if it got the same ones before.
+            Set<String> added = new HashSet<>(services);
+            sentServices.forEach(added::remove);
+            stream.resendEndpoints(added);
+            sentServices = services;
+        }
+        sentVersion = version;
+        pending = false;
+        requested = false;
+    }
+
+    @Override
+    void close() {
+        stream.changes().removeListener(topic, this);
+        entries.clear();
+        sentServices = List.of();
+    }
+}

@@ -1,0 +1,242 @@
+package io.serviceregistry.node.protocol.xds;
+
+import static io.serviceregistry.node.protocol.xds.XdsMessageWriter.message;
+
+import com.google.protobuf.ByteString;
+import io.serviceregistry.node.api.validation.ParsedEndpoint;
+import io.serviceregistry.node.config.value.CidrBlock;
+import io.serviceregistry.node.core.catalog.Endpoint;
+import io.serviceregistry.node.core.catalog.InstanceSpec;
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.protocol.common.BoundedCache;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+
+/**
+ * Encodes the instances of a service as a {@code ClusterLoadAssignment}. gRPC clients reject a whole assignment for one host name, repeated
+ * address or overflowing weight, so an instance that would cause this is omitted.
+ *
+ * <p>Only healthy instances are listed: if fewer than half of the listed ones were healthy, Envoy would balance over all of them, and so undo
+ * a drain. gRPC ignores the weights of endpoints, and Envoy by default those of localities. So both are set, and the instances of a zone form
+ * one locality for each weight.
+ */
+final class XdsEndpointEncoder {
+    /** Maximum number of localities for the weights in one zone. gRPC runs a load balancer for each. */
+    static final int MAX_WEIGHT_CLASSES = 16;
+
+    /** Maximum size of the localities of an assignment. gRPC clients fail the whole stream on a message above 4 MiB. */
+    static final int MAX_BYTES = 4_000_000;
+
+    /** Upper bounds on the encoded size of a locality without its zone and endpoints, and on the framing of an endpoint. */
+    private static final int LOCALITY_BYTES = 64;
+
+    private static final int FRAMING_BYTES = 2;
+    private static final int CACHE_ENTRY_BYTES = 200;
+    private static final int HEALTHY = 1;
+
+    /** The groups of instances in the order in which clients fail over. Those that are not empty get consecutive priorities. */
+    private enum Tier {
+        NEAR,
+        LIVE,
+        /** Expired instances that self-preservation retains. */
+        PRESERVED
+    }
+
+    /** An instance and its encoded {@code Endpoint}, which is equal for all spellings of an address. */
+    private record Member(InstanceView instance, ByteString endpoint) {
+        InstanceSpec spec() {
+            return instance.instance().spec();
+        }
+    }
+
+    private record Locality(String zone, String subZone) {
+        static final Comparator<Locality> ORDER =
+                Comparator.comparing(Locality::zone).thenComparing(Locality::subZone);
+    }
+
+    private final BoundedCache<String, Optional<ByteString>> endpointsByUri;
+    private final XdsCounters counters;
+
+    XdsEndpointEncoder(long cacheBytes, XdsCounters counters) {
+        this.endpointsByUri = new BoundedCache<>(cacheBytes, (uri, endpoint) -> CACHE_ENTRY_BYTES + uri.length());
+        this.counters = counters;
+    }
+
+    /** Returns an assignment without endpoints. */
+    static XdsResource empty(String name) {
+        return XdsResource.of(XdsResourceType.ENDPOINTS, message().add(XdsField.ASSIGNMENT_CLUSTER, name));
+    }
+
+    /** Returns the assignment for a client in the given zone. {@code instances} are sorted by id, so that every node encodes the same bytes. */
+    XdsResource encode(XdsResourceName name, String zone, List<InstanceView> instances) {
+        Map<XdsOmission, List<InstanceView>> omitted = new EnumMap<>(XdsOmission.class);
+        BiConsumer<XdsOmission, InstanceView> omit = (reason, instance) ->
+                omitted.computeIfAbsent(reason, first -> new ArrayList<>()).add(instance);
+        List<Member> members = members(name, instances, omit);
+        XdsMessageWriter assignment = assignment(name, tiers(name, zone, members), scale(members), omit);
+        omitted.forEach((reason, all) -> counters.onOmission(
+                reason,
+                all.size(),
+                "instance " + all.get(0).instance().key() + " from " + name.text(),
+                reason.description()));
+        return XdsResource.of(XdsResourceType.ENDPOINTS, assignment);
+    }
+
+    /** Returns the healthy instances that have an IP address. Of those with the same address, returns the first, and prefers a live one. */
+    private List<Member> members(
+            XdsResourceName name, List<InstanceView> instances, BiConsumer<XdsOmission, InstanceView> omit) {
+        List<InstanceView> healthy = instances.stream()
+                .filter(InstanceView::countsAsHealthy)
+                .sorted(Comparator.comparing(InstanceView::preserved))
+                .toList();
+        List<Member> members = new ArrayList<>(healthy.size());
+        Set<ByteString> seen = new HashSet<>();
+        for (InstanceView instance : healthy) {
+            Optional<String> uri = findUri(instance.instance().spec().endpoints(), name.endpoint());
+            Optional<ByteString> endpoint =
+                    uri.flatMap(text -> endpointsByUri.get(text, any -> true, () -> encodeEndpoint(text)));
+            if (endpoint.isEmpty()) {
+                omit.accept(uri.isEmpty() ? XdsOmission.NO_ENDPOINT : XdsOmission.NO_IP_ADDRESS, instance);
+            } else if (seen.add(endpoint.get())) {
+                members.add(new Member(instance, endpoint.get()));
+            } else {
+                omit.accept(XdsOmission.DUPLICATE_ADDRESS, instance);
+            }
+        }
+        return members;
+    }
+
+    /** Returns the named endpoint. The default is the one named "ip", where the Eureka API stores the IP address, or else the first. */
+    private static Optional<String> findUri(List<Endpoint> endpoints, String name) {
+        String wanted = name.isEmpty() ? "ip" : name;
+        for (Endpoint endpoint : endpoints) {
+            if (endpoint.name().equals(wanted)) {
+                return Optional.of(endpoint.uri());
+            }
+        }
+        return name.isEmpty() && !endpoints.isEmpty()
+                ? Optional.of(endpoints.get(0).uri())
+                : Optional.empty();
+    }
+
+    private static Optional<ByteString> encodeEndpoint(String uri) {
+        if (!ParsedEndpoint.isValid(uri)) {
+            return Optional.empty();
+        }
+        ParsedEndpoint parsed = ParsedEndpoint.of(uri);
+        return CidrBlock.findAddress(parsed.host()).map(ip -> {
+            XdsMessageWriter socket =
+                    message().add(XdsField.SOCKET_HOST, ip.getHostAddress()).add(XdsField.SOCKET_PORT, parsed.port());
+            return message()
+                    .add(XdsField.ENDPOINT_ADDRESS, message().add(XdsField.ADDRESS_SOCKET, socket))
+                    .toByteString();
+        });
+    }
+
+    private static Map<Tier, SortedMap<Locality, List<Member>>> tiers(
+            XdsResourceName name, String zone, List<Member> members) {
+        long inZone = members.stream()
+                .filter(member ->
+                        !member.instance().preserved() && member.spec().zone().equals(zone))
+                .count();
+        boolean preferZone = name.minInZone() > 0 && !zone.isEmpty() && inZone >= name.minInZone();
+        IntFunction<String> weightClass = weightClasses(members);
+        Map<Tier, SortedMap<Locality, List<Member>>> tiers = new EnumMap<>(Tier.class);
+        for (Member member : members) {
+            InstanceSpec spec = member.spec();
+            boolean preserved = member.instance().preserved();
+            Tier tier = preserved ? Tier.PRESERVED : preferZone && spec.zone().equals(zone) ? Tier.NEAR : Tier.LIVE;
+            // gRPC for Java retains only one of two equal localities, even if their priorities differ.
+            String subZone = weightClass.apply(spec.weight()) + (preserved ? "-preserved" : "");
+            tiers.computeIfAbsent(tier, first -> new TreeMap<>(Locality.ORDER))
+                    .computeIfAbsent(new Locality(spec.zone(), subZone), first -> new ArrayList<>())
+                    .add(member);
+        }
+        return tiers;
+    }
+
+    /** Returns the name of each weight's class. If there are too many weights, the classes divide their range into equal ratios. */
+    private static IntFunction<String> weightClasses(List<Member> members) {
+        int[] weights = members.stream()
+                .mapToInt(member -> member.spec().weight())
+                .distinct()
+                .sorted()
+                .toArray();
+        if (weights.length <= MAX_WEIGHT_CLASSES) {
+            return weight -> "weight-" + weight;
+        }
+        double least = weights[0];
+        double step = StrictMath.log(weights[weights.length - 1] / least) / MAX_WEIGHT_CLASSES;
+        return weight -> "class-" + Math.min(MAX_WEIGHT_CLASSES - 1, (int) (StrictMath.log(weight / least) / step));
+    }
+
+    /** Returns a function that scales weights down until their sum fits a signed 32-bit integer, as which gRPC for Java reads it. */
+    private static IntUnaryOperator scale(List<Member> members) {
+        long sum = members.stream().mapToLong(member -> member.spec().weight()).sum();
+        int divisor = (int) (sum / (Integer.MAX_VALUE - members.size())) + 1;
+        return weight -> Math.max(1, weight / divisor);
+    }
+
+    private static XdsMessageWriter assignment(
+            XdsResourceName name,
+            Map<Tier, SortedMap<Locality, List<Member>>> tiers,
+            IntUnaryOperator scale,
+            BiConsumer<XdsOmission, InstanceView> omit) {
+        XdsMessageWriter assignment = message().add(XdsField.ASSIGNMENT_CLUSTER, name.text());
+        int priority = 0;
+        for (SortedMap<Locality, List<Member>> tier : tiers.values()) {
+            int sizeBefore = assignment.size();
+            for (Map.Entry<Locality, List<Member>> locality : tier.entrySet()) {
+                addLocality(assignment, locality.getKey(), locality.getValue(), priority, scale, omit);
+            }
+            priority += assignment.size() > sizeBefore ? 1 : 0;
+        }
+        return assignment;
+    }
+
+    private static void addLocality(
+            XdsMessageWriter assignment,
+            Locality locality,
+            List<Member> members,
+            int priority,
+            IntUnaryOperator scale,
+            BiConsumer<XdsOmission, InstanceView> omit) {
+        int freeBytes =
+                MAX_BYTES - assignment.size() - LOCALITY_BYTES - locality.zone().length();
+        XdsMessageWriter group = message();
+        int sum = 0;
+        for (Member member : members) {
+            int weight = scale.applyAsInt(member.spec().weight());
+            XdsMessageWriter encoded = message()
+                    .add(XdsField.MEMBER_ENDPOINT, member.endpoint())
+                    .add(XdsField.MEMBER_HEALTH, HEALTHY)
+                    .add(XdsField.MEMBER_WEIGHT, message().add(XdsField.UINT32_VALUE, weight));
+            if (group.size() + FRAMING_BYTES + encoded.size() > freeBytes) {
+                omit.accept(XdsOmission.TOO_MANY_INSTANCES, member.instance());
+            } else {
+                group.add(XdsField.GROUP_MEMBERS, encoded);
+                sum += weight;
+            }
+        }
+        if (sum > 0) {
+            XdsMessageWriter encodedLocality = message()
+                    .add(XdsField.LOCALITY_ZONE, locality.zone())
+                    .add(XdsField.LOCALITY_SUB_ZONE, locality.subZone());
+            group.add(XdsField.GROUP_LOCALITY, encodedLocality)
+                    .add(XdsField.GROUP_WEIGHT, message().add(XdsField.UINT32_VALUE, sum))
+                    .add(XdsField.GROUP_PRIORITY, priority);
+            assignment.add(XdsField.ASSIGNMENT_GROUPS, group);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.serviceregistry.node.protocol.xds;
+
+import java.util.Locale;
+
+/** The reason why a name or a healthy instance is missing from an xDS response. */
+public enum XdsOmission {
+    INVALID_NAME("the name is invalid"),
+    DENIED_NAME("permission denied"),
+    TOO_MANY_SERVICES("a wildcard lists at most " + XdsRequest.MAX_NAMES + " services"),
+    NO_ENDPOINT("the endpoint is missing"),
+    NO_IP_ADDRESS("the host is not an IP address; register one, or add an endpoint named ip"),
+    DUPLICATE_ADDRESS("another instance has the same address"),
+    TOO_MANY_INSTANCES("the endpoint list would exceed the message size that gRPC clients accept");
+
+    private final String description;
+
+    XdsOmission(String description) {
+        this.description = description;
+    }
+
+    /** Returns the value of the metric label. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    String description() {
+        return description;
+    }
+}

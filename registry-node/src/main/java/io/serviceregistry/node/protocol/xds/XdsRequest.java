@@ -1,0 +1,32 @@
+package io.serviceregistry.node.protocol.xds;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A {@code DiscoveryRequest}.
+ *
+ * @param names all resources of the type that the client subscribes to
+ * @param nonce the nonce of the response that this request acknowledges or rejects, or empty
+ * @param rejection the client's reason if it rejects that response (a NACK)
+ */
+record XdsRequest(XdsResourceType type, Set<String> names, String nonce, Optional<String> rejection) {
+    /** Maximum number of names of one type that a stream subscribes to, and of the services that a wildcard lists. */
+    static final int MAX_NAMES = 1_000;
+
+    /** The limit for a stream with a wildcard. Envoy subscribes to new clusters before it drops those that were removed. */
+    static final int MAX_NAMES_WITH_WILDCARD = 2 * MAX_NAMES;
+
+    /** Parses a request, or throws {@link FieldValidationException} if it is malformed. */
+    static XdsRequest parse(XdsMessageReader request) {
+        return new XdsRequest(
+                XdsResourceType.of(request.string(XdsField.REQUEST_TYPE)),
+                request.repeated(XdsField.REQUEST_NAMES, MAX_NAMES_WITH_WILDCARD).stream()
+                        .map(name -> name.asString(XdsField.REQUEST_NAMES))
+                        .collect(Collectors.toSet()),
+                request.string(XdsField.REQUEST_NONCE),
+                request.find(XdsField.REQUEST_ERROR).map(status -> status.string(XdsField.STATUS_MESSAGE)));
+    }
+}

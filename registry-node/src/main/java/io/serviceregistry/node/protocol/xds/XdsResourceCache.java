@@ -1,0 +1,56 @@
+package io.serviceregistry.node.protocol.xds;
+
+import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.protocol.common.BoundedCache;
+import java.util.List;
+
+/** Encodes each resource once for all streams, and an endpoint list once per push interval. Confined to the xDS thread. */
+final class XdsResourceCache {
+    private static final int ENTRY_BYTES = 300;
+
+    /**
+     * The bytes that reading one instance costs against the rate limit. Otherwise a client could keep the thread busy with many names of a
+     * large service that all have small responses.
+     */
+    private static final int SCAN_BYTES = 32;
+
+    /** The zone is empty unless the resource depends on it. The name is its text, or the parsed name if the namespace matters. */
+    private record Key(XdsResourceType type, Object name, String zone) {}
+
+    private final BoundedCache<Key, XdsResource> resources;
+    private final XdsEndpointEncoder endpoints;
+    private final XdsChangeNotifier changes;
+    private final FairPushQueue pushes;
+
+    XdsResourceCache(long maxBytes, XdsChangeNotifier changes, FairPushQueue pushes, XdsCounters counters) {
+        // The key repeats parts of the resource, which matters if that has a long name and little else.
+        this.resources = new BoundedCache<>(
+                maxBytes,
+                (key, resource) -> ENTRY_BYTES
+                        + resource.bytes().size()
+                        + Math.min(1_000, 2 * resource.bytes().size()));
+        this.endpoints = new XdsEndpointEncoder(maxBytes, counters);
+        this.changes = changes;
+        this.pushes = pushes;
+    }
+
+    /** Returns the listener, route configuration or cluster of a name. */
+    XdsResource config(XdsResourceType type, String name) {
+        return resources.get(new Key(type, name, ""), any -> true, () -> XdsConfigEncoder.encode(type, name));
+    }
+
+    /**
+     * Returns the endpoints of a name for a client in a zone. They are from the given view, or from an older one if the next notification of
+     * the service is pending. The caller must listen to the service.
+     */
+    XdsResource endpoints(XdsResourceName name, String clientZone, CatalogView view) {
+        String zone = name.minInZone() == 0 ? "" : clientZone;
+        return resources.getVersion(
+                new Key(XdsResourceType.ENDPOINTS, name, zone), changes.generation(name.service()), () -> {
+                    List<InstanceView> instances = view.instancesOf(name.service());
+                    pushes.charge((long) SCAN_BYTES * instances.size());
+                    return endpoints.encode(name, zone, instances);
+                });
+    }
+}

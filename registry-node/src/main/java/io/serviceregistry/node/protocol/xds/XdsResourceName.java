@@ -1,0 +1,57 @@
+package io.serviceregistry.node.protocol.xds;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.validation.InstanceValidator;
+import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The name of a resource, such as {@code orders~ns=prod~endpoint=admin~near}. The separator is a tilde, because gRPC for Node.js fails on a
+ * name with a slash or a colon.
+ *
+ * @param text the name as the client wrote it, which responses must repeat
+ * @param endpoint the name of the endpoint to list, or empty for the default one
+ * @param minInZone the number of instances from which the client's zone is preferred, or 0 if it never is
+ */
+record XdsResourceName(String text, ServiceKey service, String endpoint, int minInZone) {
+    private static final String FIELD = "resource name";
+    private static final String SYNTAX = "SERVICE[~ns=NAMESPACE][~endpoint=NAME][~near[=MIN]], with each option once";
+    private static final Pattern MIN_IN_ZONE = Pattern.compile("[1-9][0-9]{0,4}");
+
+    /** One more than the parts of a valid name, so that a name of many tildes is not split into as many strings. */
+    private static final int MAX_PARTS = 5;
+
+    /** Parses a name, or throws {@link FieldValidationException} if it is invalid. */
+    static XdsResourceName parse(String text, String defaultNamespace) {
+        String[] parts = text.split("~", MAX_PARTS);
+        String service = FieldValidator.name("service", parts[0], InstanceValidator.MAX_NAME_BYTES);
+        String namespace = defaultNamespace;
+        String endpoint = "";
+        int minInZone = 0;
+        Set<String> seen = new HashSet<>();
+        for (int i = 1; i < parts.length; i++) {
+            String[] option = (parts[i].equals("near") ? "near=1" : parts[i]).split("=", 2);
+            if (option.length != 2 || !seen.add(option[0])) {
+                throw new FieldValidationException(FIELD, text, SYNTAX);
+            }
+            switch (option[0]) {
+                case "ns" -> namespace = FieldValidator.name("ns", option[1], InstanceValidator.MAX_NAME_BYTES);
+                case "endpoint" ->
+                    endpoint = FieldValidator.name("endpoint", option[1], InstanceValidator.MAX_SHORT_NAME_BYTES);
+                case "near" -> minInZone = minInZone(option[1]);
+                default -> throw new FieldValidationException(FIELD, text, SYNTAX);
+            }
+        }
+        return new XdsResourceName(text, new ServiceKey(namespace, service), endpoint, minInZone);
+    }
+
+    private static int minInZone(String value) {
+        if (!MIN_IN_ZONE.matcher(value).matches()) {
+            throw new FieldValidationException("near", value, "1..99999");
+        }
+        return Integer.parseInt(value);
+    }
+}

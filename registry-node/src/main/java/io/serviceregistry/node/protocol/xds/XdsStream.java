@@ -1,0 +1,194 @@
+package io.serviceregistry.node.protocol.xds;
+
+import com.google.protobuf.ByteString;
+import io.serviceregistry.node.api.operation.AuthorizedStream;
+import io.serviceregistry.node.api.validation.FieldValidator;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * An admitted ADS stream and its subscriptions. Every response is authorized against a state at least as new as its content. Confined to the
+ * xDS thread.
+ */
+final class XdsStream {
+    /** Seconds after which missing permissions are recorded again, as a stream may be weeks old when an operator requests the report. */
+    private static final int TRACK_INTERVAL_TICKS = 30;
+
+    private final XdsServer server;
+    private final XdsCall call;
+    private final AuthorizedStream access;
+    private final XdsClientInfo client;
+    private final XdsWildcard wildcard;
+    private final Map<XdsResourceType, XdsSubscription> subscriptions = new EnumMap<>(XdsResourceType.class);
+    private final Map<XdsResourceType, Long> nameBytes = new EnumMap<>(XdsResourceType.class);
+    private Permissions permissions = Permissions.NONE;
+    private long heapBytes;
+    private long nonces;
+    private int ticks;
+
+    XdsStream(XdsServer server, XdsCall call, AuthorizedStream access, XdsClientInfo client) {
+        this.server = server;
+        this.call = call;
+        this.access = access;
+        this.client = client;
+        this.wildcard = new XdsWildcard(client, server.counters());
+    }
+
+    /** Applies a request, or throws the error with which the stream must be closed. */
+    void onRequest(XdsRequest request) {
+        AuthorizedReadView from = authorize();
+        if (!listsServices()) {
+            FieldValidator.count("resource_names", request.names().size(), XdsRequest.MAX_NAMES);
+        }
+        nameBytes.put(request.type(), XdsSubscription.estimatedBytes(request.names()));
+        boolean added = subscriptions
+                .computeIfAbsent(request.type(), this::newSubscription)
+                .onRequest(request);
+        reserveHeap();
+        if (added) {
+            trackMissingPermissions(from);
+        }
+    }
+
+    /** Sends the next response of a subscription, if the client can receive one. */
+    void push(XdsSubscription subscription) {
+        call.run(() -> {
+            AuthorizedReadView from = authorize();
+            if (!subscription.canSend() || !call.isReady()) {
+                return;
+            }
+            Optional<XdsResponse> response = subscription.nextResponse(from);
+            if (response.isEmpty()) {
+                call.releaseUnusedMemory();
+                subscription.schedule();
+            } else if (call.tryReserve(response.get().size())) {
+                send(subscription, response.get());
+            }
+        });
+    }
+
+    /** Queues the pushes that waited for the client or for response memory. */
+    void resume() {
+        subscriptions.values().forEach(XdsSubscription::schedule);
+    }
+
+    /** Returns true if no response can be sent before the next request or change. */
+    boolean isIdle() {
+        return subscriptions.values().stream().noneMatch(XdsSubscription::canSend);
+    }
+
+    /** Called once a second. Throws the error with which the stream must be closed. */
+    void tick() {
+        AuthorizedReadView from = authorize();
+        if (++ticks % TRACK_INTERVAL_TICKS == 0) {
+            trackMissingPermissions(from);
+        }
+    }
+
+    /**
+     * Returns the current view, and queues pushes if the caller's permissions have changed. Throws the error with which the stream must be
+     * closed. Clients keep their resources when a stream closes, so those of a revoked caller are withdrawn first.
+     */
+    AuthorizedReadView authorize() {
+        AuthorizedReadView from = access.read();
+        if (!from.permissions().equals(permissions)) {
+            permissions = from.permissions();
+            subscriptions.values().forEach(XdsSubscription::invalidate);
+        }
+        access.findRevocation(from).ifPresent(revoked -> {
+            subscriptions.values().stream()
+                    .filter(subscription -> subscription.findPendingFlow().isPresent())
+                    .forEach(subscription ->
+                            subscription.nextResponse(from).ifPresent(response -> send(subscription, response)));
+            throw revoked;
+        });
+        return from;
+    }
+
+    void close() {
+        subscriptions.values().forEach(XdsSubscription::close);
+        subscriptions.values().forEach(pushes()::remove);
+        subscriptions.clear();
+        server.resizeSubscriptions(heapBytes, 0);
+        access.close();
+    }
+
+    /** Sends the endpoints of the given clusters again, if the client subscribes to them. */
+    void resendEndpoints(Set<String> clusters) {
+        if (subscriptions.get(XdsResourceType.ENDPOINTS) instanceof XdsEndpointSubscription endpoints) {
+            endpoints.resend(clusters);
+        }
+    }
+
+    /** Returns the message for a service that the caller may not discover. */
+    String denial(ServiceKey service) {
+        return String.valueOf(access.denial(service).getMessage());
+    }
+
+    XdsClientInfo client() {
+        return client;
+    }
+
+    XdsWildcard wildcard() {
+        return wildcard;
+    }
+
+    XdsCounters counters() {
+        return server.counters();
+    }
+
+    XdsChangeNotifier changes() {
+        return server.changes;
+    }
+
+    XdsResourceCache resources() {
+        return server.resources;
+    }
+
+    FairPushQueue pushes() {
+        return server.pushes;
+    }
+
+    private XdsSubscription newSubscription(XdsResourceType type) {
+        return type == XdsResourceType.ENDPOINTS
+                ? new XdsEndpointSubscription(this)
+                : new XdsConfigSubscription(this, type);
+    }
+
+    private boolean listsServices() {
+        return subscriptions.values().stream()
+                .anyMatch(each -> each instanceof XdsConfigSubscription config && config.listsServices());
+    }
+
+    private void reserveHeap() {
+        long wanted = nameBytes.values().stream().mapToLong(Long::longValue).sum()
+                + (listsServices() ? XdsWildcard.ESTIMATED_BYTES : 0);
+        server.resizeSubscriptions(heapBytes, wanted);
+        heapBytes = wanted;
+    }
+
+    private void send(XdsSubscription subscription, XdsResponse response) {
+        String nonce = Long.toString(++nonces);
+        ByteString encoded = response.encode(nonce);
+        counters().onResponse(encoded.size());
+        pushes().charge(encoded.size());
+        call.send(encoded);
+        subscription.onSent(nonce);
+        response.markSent();
+    }
+
+    private void trackMissingPermissions(AuthorizedReadView from) {
+        access.trackMissing(
+                from,
+                subscriptions.values().stream()
+                        .flatMap(XdsSubscription::names)
+                        .map(XdsResourceName::service)
+                        .collect(Collectors.toSet()));
+    }
+}

@@ -1,0 +1,139 @@
+package io.serviceregistry.node.protocol.xds;
+
+import com.google.rpc.Code;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.config.value.MessageEscaper;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The subscription of one stream to one resource type. It has at most one unacknowledged response, so a slow client skips intermediate
+ * states. A rejected response counts as delivered: it is not repeated, and the next change is sent as usual. Confined to the xDS thread.
+ */
+abstract sealed class XdsSubscription implements FairPushQueue.Push
+        permits XdsConfigSubscription, XdsEndpointSubscription {
+    /** Estimated heap for one subscribed name, without its text. */
+    private static final int NAME_BYTES = 400;
+
+    final XdsStream stream;
+    final XdsResourceType type;
+
+    /** The nonce of the unacknowledged response, or null if there is none. */
+    private @Nullable String awaitedNonce;
+
+    XdsSubscription(XdsStream stream, XdsResourceType type) {
+        this.stream = stream;
+        this.type = type;
+    }
+
+    /** Returns the estimated heap that a subscription to these names needs. Each is stored whole, and in parts. */
+    static long estimatedBytes(Set<String> names) {
+        return names.stream().mapToLong(name -> NAME_BYTES + 2L * name.length()).sum();
+    }
+
+    /** Replaces the subscribed names, and returns true if any is new. */
+    abstract boolean subscribe(Set<String> names);
+
+    /** Returns the valid names. */
+    abstract Stream<XdsResourceName> names();
+
+    /** Marks all resources as possibly changed. */
+    abstract void invalidate();
+
+    /** Returns the flow of the push queue in which to wait, or empty if no resource may have changed. */
+    abstract Optional<Object> findPendingFlow();
+
+    /** Returns the next response, or empty if the client is up to date. */
+    abstract Optional<XdsResponse> nextResponse(AuthorizedReadView from);
+
+    /** Removes the listeners of this subscription, and drops its names. */
+    abstract void close();
+
+    /** Applies a request, and returns true if it has a new name. */
+    final boolean onRequest(XdsRequest request) {
+        if (request.nonce().equals(awaitedNonce)) {
+            awaitedNonce = null;
+        }
+        request.rejection().ifPresent(reason -> stream.counters().onNack(stream.client(), type, reason));
+        // New names do not wait: gRPC does not acknowledge a response that arrives while it subscribes to nothing.
+        boolean added = subscribe(request.names());
+        if (added) {
+            awaitedNonce = null;
+        }
+        schedule();
+        return added;
+    }
+
+    final void onSent(String nonce) {
+        awaitedNonce = nonce;
+    }
+
+    /** Returns true if a response may be due, and no earlier one is unacknowledged. */
+    final boolean canSend() {
+        return awaitedNonce == null && findPendingFlow().isPresent();
+    }
+
+    /** Queues a push if one may be due. */
+    final void schedule() {
+        findPendingFlow().ifPresent(this::schedule);
+    }
+
+    final void schedule(Object flow) {
+        if (awaitedNonce == null) {
+            stream.pushes().add(flow, this);
+        }
+    }
+
+    @Override
+    public final void run() {
+        stream.push(this);
+    }
+
+    /** A subscribed name. An invalid or denied name gets an error in place of its resource, because a stream may serve many services. */
+    class Entry {
+        final String text;
+        final @Nullable XdsResourceName name;
+        private final String syntaxError;
+        private boolean reported;
+
+        Entry(String text) {
+            XdsResourceName parsed = null;
+            String error = "";
+            try {
+                parsed = XdsResourceName.parse(text, stream.client().namespace());
+            } catch (FieldValidationException e) {
+                error = String.valueOf(e.getMessage());
+            }
+            this.text = text;
+            this.name = parsed;
+            this.syntaxError = error;
+        }
+
+        /** Returns the name if it is valid and the caller may discover its service. */
+        final Optional<XdsResourceName> findAllowed(AuthorizedReadView from) {
+            Optional<XdsResourceName> allowed =
+                    Optional.ofNullable(name).filter(valid -> from.permissions().canDiscover(valid.service()));
+            reported &= allowed.isEmpty();
+            return allowed;
+        }
+
+        /** Adds the reason why this name is not served to a response, and counts and logs it once. */
+        final void addErrorTo(XdsResponse response) {
+            String error = name == null ? syntaxError : stream.denial(name.service());
+            response.addError(text, name == null ? Code.INVALID_ARGUMENT : Code.PERMISSION_DENIED, error);
+            if (!reported) {
+                reported = true;
+                stream.counters()
+                        .onOmission(
+                                name == null ? XdsOmission.INVALID_NAME : XdsOmission.DENIED_NAME,
+                                1,
+                                MessageEscaper.quote(text) + " for client "
+                                        + stream.client().label(),
+                                error);
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.serviceregistry.node.protocol.xds;
+
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The services that the wildcards of one stream list. If the namespace has too many, a listed service stays listed, so that a new one cannot
+ * take its place and break its callers. Confined to the xDS thread.
+ */
+final class XdsWildcard {
+    /** Estimated heap for the list and for its last sent version. The names are those of the catalog. */
+    static final int ESTIMATED_BYTES = 2 * Integer.BYTES * XdsRequest.MAX_NAMES;
+
+    private final XdsClientInfo client;
+    private final XdsCounters counters;
+    private List<String> listed = List.of();
+
+    XdsWildcard(XdsClientInfo client, XdsCounters counters) {
+        this.client = client;
+        this.counters = counters;
+    }
+
+    /** Returns the names of the services that exist and that the caller may discover, in ascending order. */
+    List<String> services(AuthorizedReadView from) {
+        List<String> first = from.services(client.namespace(), "", XdsRequest.MAX_NAMES + 1).stream()
+                .map(service -> service.key().service())
+                .toList();
+        if (first.size() <= XdsRequest.MAX_NAMES) {
+            listed = first;
+            return listed;
+        }
+        SortedSet<String> names = new TreeSet<>();
+        for (String name : listed) {
+            ServiceKey service = new ServiceKey(client.namespace(), name);
+            if (from.view().sizeOf(service) > 0 && from.permissions().canDiscover(service)) {
+                names.add(name);
+            }
+        }
+        for (int i = 0; names.size() < XdsRequest.MAX_NAMES; i++) {
+            names.add(first.get(i));
+        }
+        counters.onOmission(
+                XdsOmission.TOO_MANY_SERVICES,
+                1,
+                "services of namespace " + client.namespace() + " for client " + client.label(),
+                XdsOmission.TOO_MANY_SERVICES.description());
+        listed = List.copyOf(names);
+        return listed;
+    }
+}

@@ -1,0 +1,93 @@
+package io.serviceregistry.node.protocol.xds;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Converts xDS messages from and to JSON with Envoy's official classes, and checks them against Envoy's validation rules. The classes are
+ * found by name, as Envoy finds the type of a resource.
+ */
+final class EnvoySchema {
+    private static final String REQUEST = "envoy.service.discovery.v3.DiscoveryRequest";
+    private static final String RESPONSE = "envoy.service.discovery.v3.DiscoveryResponse";
+    private static final List<String> PACKED_TYPES = List.of(
+            "envoy.config.listener.v3.Listener",
+            "envoy.config.route.v3.RouteConfiguration",
+            "envoy.config.cluster.v3.Cluster",
+            "envoy.config.endpoint.v3.ClusterLoadAssignment",
+            "envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager",
+            "envoy.extensions.filters.http.router.v3.Router",
+            "envoy.extensions.upstreams.http.v3.HttpProtocolOptions");
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final JsonFormat.Printer PRINTER = JsonFormat.printer()
+            .preservingProtoFieldNames()
+            .usingTypeRegistry(JsonFormat.TypeRegistry.newBuilder().add(roots()).build());
+
+    private EnvoySchema() {}
+
+    /** Returns the types of the request, the response, and all messages that a response may contain in an {@code Any}. */
+    static List<Descriptor> roots() {
+        return Stream.concat(Stream.of(REQUEST, RESPONSE), PACKED_TYPES.stream())
+                .map(type -> prototype(type).getDescriptorForType())
+                .toList();
+    }
+
+    /** Encodes a {@code DiscoveryRequest}. */
+    static ByteString request(String json) {
+        try {
+            Message.Builder request = prototype(REQUEST).newBuilderForType();
+            JsonFormat.parser().merge(json, request);
+            return request.build().toByteString();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(json, e);
+        }
+    }
+
+    /** Parses a {@code DiscoveryResponse}, and fails if it or a resource has an unknown field or violates a validation rule. */
+    static JsonNode response(ByteString encoded) {
+        try {
+            Message response = prototype(RESPONSE).getParserForType().parseFrom(encoded);
+            validate(response);
+            return JSON.readTree(PRINTER.print(response));
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void validate(Message message) throws IOException {
+        if (!message.getUnknownFields().asMap().isEmpty()) {
+            throw new AssertionError("unknown fields in "
+                    + message.getDescriptorForType().getFullName() + ": " + message.getUnknownFields());
+        }
+        EnvoyValidationRules.check(message);
+        if (message instanceof Any any) {
+            String type = any.getTypeUrl().substring("type.googleapis.com/".length());
+            validate(prototype(type).getParserForType().parseFrom(any.getValue()));
+        }
+        for (Object value : message.getAllFields().values()) {
+            for (Object element : value instanceof List<?> repeated ? repeated : List.of(value)) {
+                if (element instanceof Message nested) {
+                    validate(nested);
+                }
+            }
+        }
+    }
+
+    private static Message prototype(String type) {
+        try {
+            return (Message) Class.forName("io.envoyproxy." + type)
+                    .getMethod("getDefaultInstance")
+                    .invoke(null);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(type, e);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.serviceregistry.node.protocol.xds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.core.common.ServiceKey;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class XdsResourceNameTest {
+    @ParameterizedTest
+    @CsvSource({
+        "orders, own, '', 0",
+        "orders~ns=prod~endpoint=admin~near, prod, admin, 1",
+        "orders~near=3~endpoint=admin, own, admin, 3"
+    })
+    void optionsMayComeInAnyOrder(String text, String namespace, String endpoint, int minInZone) {
+        assertThat(XdsResourceName.parse(text, "own"))
+                .isEqualTo(new XdsResourceName(text, new ServiceKey(namespace, "orders"), endpoint, minInZone));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "*",
+                "prod/orders",
+                "orders:80",
+                "~near",
+                "orders~",
+                "orders~nearr",
+                "orders~zone=a",
+                "orders~ns=",
+                "orders~ns",
+                "orders~ns=a~ns=b",
+                "orders~near~near=2",
+                "orders~near=0",
+                "orders~near=99999999999",
+                "orders~ns=a~endpoint=b~near~ns=c"
+            })
+    void rejectsAnInvalidName(String text) {
+        assertThatThrownBy(() -> XdsResourceName.parse(text, "own")).isInstanceOf(FieldValidationException.class);
+    }
+}
