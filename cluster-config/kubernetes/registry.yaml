@@ -2,6 +2,8 @@
 #
 # First push the image (cluster-config/docker/Dockerfile) to a container registry, and set its name in the StatefulSet.
 # Scaling the StatefulSet does not change the membership: add and remove members with registryctl. See docs/operations/deploy.md.
+#
+# Generated from cluster-config/helm by .ci/helm/generate-manifests.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -15,14 +17,15 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: registry
-  namespace: service-registry
-  labels: { app.kubernetes.io/name: service-registry }
+  namespace: "service-registry"
+  labels:
+    app.kubernetes.io/name: service-registry
 data:
   node.yaml: |
     # cluster-config/node.yaml explains every key. Nodes and clients use the pods' stable DNS names, because pod
     # addresses change. The names resolve from every namespace and with any cluster domain.
     cluster:
-      id: kubernetes
+      id: "kubernetes"
       members:
         - id: registry-0
           grpc: "registry-0.registry-nodes.service-registry.svc:7401"
@@ -39,15 +42,15 @@ data:
           http: "registry-2.registry-nodes.service-registry.svc:7501"
           peer: "registry-2.registry-nodes.service-registry.svc:7701"
           raft: "registry-2.registry-nodes.service-registry.svc:7601"
-    node:
-      # A subdirectory of the volume, because root owns the mount point.
-      data-dir: /var/lib/registry/data
-      bind-host: 0.0.0.0
-    membership:
-      # A pod that returns with an empty volume is replaced while the other two run.
-      auto-replace: true
+    # With membership.auto-replace, a pod that returns with an empty volume is replaced while a majority runs.
+    # node.data-dir is a subdirectory of the volume, because root owns the mount point.
     log:
       format: json
+    membership:
+      auto-replace: true
+    node:
+      bind-host: 0.0.0.0
+      data-dir: /var/lib/registry/data
 ---
 # Headless Service that gives each pod its DNS name. Names are published before the pods are ready, because nodes must
 # reach each other to become ready.
@@ -55,8 +58,10 @@ apiVersion: v1
 kind: Service
 metadata:
   name: registry-nodes
-  namespace: service-registry
-  labels: { app.kubernetes.io/name: service-registry }
+  namespace: "service-registry"
+  labels:
+    app.kubernetes.io/component: nodes
+    app.kubernetes.io/name: service-registry
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -72,8 +77,9 @@ apiVersion: v1
 kind: Service
 metadata:
   name: registry
-  namespace: service-registry
-  labels: { app.kubernetes.io/name: service-registry }
+  namespace: "service-registry"
+  labels:
+    app.kubernetes.io/name: service-registry
 spec:
   selector: { app.kubernetes.io/name: service-registry }
   ports:
@@ -84,8 +90,9 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: registry
-  namespace: service-registry
-  labels: { app.kubernetes.io/name: service-registry }
+  namespace: "service-registry"
+  labels:
+    app.kubernetes.io/name: service-registry
 spec:
   serviceName: registry-nodes
   replicas: 3
@@ -99,24 +106,26 @@ spec:
     matchLabels: { app.kubernetes.io/name: service-registry }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: service-registry }
+      labels:
+        app.kubernetes.io/name: service-registry
       annotations:
-        prometheus.io/scrape: "true"
-        prometheus.io/port: "7501"
         prometheus.io/path: /metrics
+        prometheus.io/port: "7501"
+        prometheus.io/scrape: "true"
     spec:
       automountServiceAccountToken: false
-      # Service links would add REGISTRY_... variables for the Service above, which the node would read as settings.
+      # Service links would add REGISTRY_... variables for the client Service, which the node would read as settings.
       enableServiceLinks: false
       # Longer than preStop plus the node's three shutdown timeouts, with one extra second each.
       terminationGracePeriodSeconds: 30
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
       affinity:
         podAntiAffinity:
           # Keep the nodes on separate machines, so that one machine failure cannot take down two.
@@ -168,8 +177,11 @@ spec:
             failureThreshold: 2
           # The Java heap may grow to half of the memory. No CPU limit, because a throttled leader loses its leadership.
           resources:
-            requests: { cpu: "1", memory: 1Gi }
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: "1"
+              memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -185,12 +197,12 @@ spec:
           emptyDir: { medium: Memory, sizeLimit: 64Mi }
   # Keep the volumes when the StatefulSet is deleted or scaled, because a majority of the nodes must keep their data.
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
+  # Use a local disk or a dedicated block device for the data. Network file systems are unsuitable for the Raft log.
   volumeClaimTemplates:
     - metadata:
         name: data
         labels: { app.kubernetes.io/name: service-registry }
       spec:
-        # Use a local disk or a dedicated block device. Network file systems are unsuitable for the Raft log.
         accessModes: [ReadWriteOnce]
         resources:
           requests: { storage: 10Gi }
@@ -200,8 +212,9 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: registry
-  namespace: service-registry
-  labels: { app.kubernetes.io/name: service-registry }
+  namespace: "service-registry"
+  labels:
+    app.kubernetes.io/name: service-registry
 spec:
   maxUnavailable: 1
   # A pod that is not ready may be evicted as long as the others are ready.
@@ -214,8 +227,9 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: registry
-  namespace: service-registry
-  labels: { app.kubernetes.io/name: service-registry }
+  namespace: "service-registry"
+  labels:
+    app.kubernetes.io/name: service-registry
 spec:
   podSelector:
     matchLabels: { app.kubernetes.io/name: service-registry }
@@ -227,7 +241,7 @@ spec:
       ports:
         - { protocol: TCP, port: raft }
         - { protocol: TCP, port: peer }
-    # Allows clients from all namespaces. Add a "from" clause to restrict them.
+    # The client ports. Without a "from" clause, they are open to all namespaces.
     - ports:
         - { protocol: TCP, port: grpc }
         - { protocol: TCP, port: http }

@@ -1,0 +1,55 @@
+{{- $name := include "registry.name" . }}
+{{- $values := .Values.tls.certManager }}
+{{- if $values.enabled }}
+{{- if not $values.issuerRef }}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+{{ include "registry.metadata" (dict "root" . "suffix" "-selfsigned") }}
+spec:
+  selfSigned: {}
+---
+# The CA of this release. It keeps its key when it is renewed, so that certificates that it has issued stay valid.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+{{ include "registry.metadata" (dict "root" . "suffix" "-ca") }}
+spec:
+  isCA: true
+  commonName: {{ $name }}-ca
+  secretName: {{ $name }}-ca
+  duration: 87600h
+  privateKey: { algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Never }
+  issuerRef: { kind: Issuer, name: {{ $name }}-selfsigned }
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+{{ include "registry.metadata" (dict "root" . "suffix" "-ca") }}
+spec:
+  ca: { secretName: {{ $name }}-ca }
+{{- end }}
+{{- range $i, $secret := include "registry.tlsSecrets" . | fromYamlArray }}
+{{- $id := print $name "-" $i }}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+{{ include "registry.metadata" (dict "root" $ "suffix" (print "-" $i)) }}
+spec:
+  commonName: {{ $id }}
+  secretName: {{ $secret.name }}
+  duration: {{ $values.duration }}
+  renewBefore: {{ $values.renewBefore }}
+  privateKey: { algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always }
+  usages: [digital signature, server auth, client auth]
+  # A node's identity must be the only URI.
+  uris: ["spiffe://{{ include "registry.clusterId" $ }}/node/{{ $id }}"]
+  dnsNames:
+    {{- $names := list $id $name (print $name "." $.Release.Namespace) }}
+    {{- range list (print $id "." (include "registry.podDomain" $)) (include "registry.serviceHost" $) }}
+    {{- $names = concat $names (list . (print . "." $values.clusterDomain)) }}
+    {{- end }}
+    {{- concat $names ($values.dnsNames | default list) | uniq | toYaml | nindent 4 }}
+  {{- include "registry.optional" (list 2 (pick $values "ipAddresses")) }}
+  issuerRef:
+    {{- $values.issuerRef | default (dict "kind" "Issuer" "name" (print $name "-ca")) | toYaml | nindent 4 }}
+{{- end }}
+{{- end }}
