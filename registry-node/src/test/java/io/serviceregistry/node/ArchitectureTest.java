@@ -3,6 +3,8 @@ package io.serviceregistry.node;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.callMethod;
+import static com.tngtech.archunit.lang.conditions.ArchConditions.never;
 import static com.tngtech.archunit.lang.conditions.ArchPredicates.are;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
@@ -12,6 +14,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -19,6 +22,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.serviceregistry.internal.sync.Reconciler;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.request.ApiCaller;
 import java.time.Clock;
@@ -159,13 +163,17 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule theReconcilerDependsOnlyOnAClock = classes()
-            .that()
-            .resideInAPackage(NODE + "sync")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(NODE + "sync", NODE + "time", "java..", "org.jspecify.annotations..")
-            .because("a bridge may run outside a node, and a property test drives it with a manual clock");
+    static void theReconcilerDependsOnlyOnTheJdk(JavaClasses unused) {
+        String reconciler = Reconciler.class.getPackageName();
+        classes()
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(reconciler, "java..", "org.jspecify.annotations..")
+                .andShould(never(callMethod(System.class, "nanoTime")))
+                .andShould(never(callMethod(System.class, "currentTimeMillis")))
+                .because("a bridge may run outside a node, and a property test drives it with a manual clock")
+                .check(new ClassFileImporter().importPackages(reconciler));
+    }
 
     @ArchTest
     static final ArchRule coreDependsOnNothingButTheLanguage = classes()

@@ -2,6 +2,8 @@ package io.serviceregistry.node.sync;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.internal.sync.Reconciler;
+import io.serviceregistry.internal.sync.SyncInventory;
 import io.serviceregistry.node.testkit.ManualClock;
 import io.serviceregistry.node.testkit.SeededProperty;
 import java.io.IOException;
@@ -120,7 +122,7 @@ class ReconcilerPropertyTest {
             this.to = to;
             this.random = random;
             this.clock = clock;
-            this.reconciler = new Reconciler<>(clock);
+            this.reconciler = new Reconciler<>(clock::monotonicNanos);
         }
 
         /** Runs a round and returns the number of attempted writes. */
@@ -128,7 +130,7 @@ class ReconcilerPropertyTest {
             faulty = withFaults;
             writes = 0;
             if (fault(40)) {
-                reconciler = new Reconciler<>(clock); // a restart of the bridge
+                reconciler = new Reconciler<>(clock::monotonicNanos); // a restart of the bridge
             }
             try {
                 var unused = reconciler.reconcile(this);

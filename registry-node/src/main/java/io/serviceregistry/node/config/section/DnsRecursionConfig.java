@@ -1,6 +1,6 @@
 package io.serviceregistry.node.config.section;
 
-import io.serviceregistry.node.config.value.CidrBlock;
+import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.node.config.value.ConfigException;
 import io.serviceregistry.node.config.value.HostPort;
 import java.net.InetAddress;
@@ -36,7 +36,8 @@ public record DnsRecursionConfig(List<InetSocketAddress> recursors, List<CidrBlo
                         .map(DnsRecursionConfig::recursor)
                         .toList(),
                 values.list(CLIENTS).stream()
-                        .map(text -> CidrBlock.parse(CLIENTS, text))
+                        .map(text -> CidrBlock.parse(text)
+                                .orElseThrow(() -> new ConfigException(CLIENTS, text, CidrBlock.SYNTAX)))
                         .toList());
     }
 

@@ -1,5 +1,6 @@
 package io.serviceregistry.node.config.value;
 
+import io.serviceregistry.internal.CidrBlock;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +18,10 @@ public record TrustedProxies(List<CidrBlock> networks) {
 
     /** Parses IP addresses and CIDR blocks, and throws {@link ConfigException} if an entry is neither. */
     public static TrustedProxies parse(List<String> entries) {
-        return new TrustedProxies(
-                entries.stream().map(entry -> CidrBlock.parse(KEY, entry)).toList());
+        return new TrustedProxies(entries.stream()
+                .map(entry ->
+                        CidrBlock.parse(entry).orElseThrow(() -> new ConfigException(KEY, entry, CidrBlock.SYNTAX)))
+                .toList());
     }
 
     /**

@@ -3,8 +3,8 @@ package io.serviceregistry.node.protocol.xds;
 import static io.serviceregistry.node.protocol.xds.XdsMessageWriter.message;
 
 import com.google.protobuf.ByteString;
+import io.serviceregistry.internal.CidrBlock;
 import io.serviceregistry.node.api.validation.ParsedEndpoint;
-import io.serviceregistry.node.config.value.CidrBlock;
 import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.InstanceView;

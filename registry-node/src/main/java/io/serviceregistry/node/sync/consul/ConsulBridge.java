@@ -1,5 +1,6 @@
 package io.serviceregistry.node.sync.consul;
 
+import io.serviceregistry.internal.sync.Reconciler;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.value.ServerUrl;
@@ -10,7 +11,6 @@ import io.serviceregistry.node.protocol.common.ExternalHttpClient;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
-import io.serviceregistry.node.sync.Reconciler;
 import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import io.serviceregistry.node.sync.bridge.BridgeStepLogger;
 import java.io.IOException;
@@ -50,8 +50,8 @@ public final class ConsulBridge {
         this.agent = new ConsulAgentClient(ExternalHttpClient.forConsul(url));
         this.catalogs = catalogs;
         this.registry = registry;
-        this.imports = new Reconciler<>(registry.clock());
-        this.exports = new Reconciler<>(registry.clock());
+        this.imports = new Reconciler<>(registry.clock()::monotonicNanos);
+        this.exports = new Reconciler<>(registry.clock()::monotonicNanos);
     }
 
     /** Runs a synchronization round if this node is the leader and either side has changed. Never throws. */

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.internal.sync.Reconciler;
+import io.serviceregistry.internal.sync.SyncInventory;
 import io.serviceregistry.node.protocol.consul.ConsulCatalogQueries;
 import io.serviceregistry.node.protocol.consul.ConsulJsonBuilder;
 import io.serviceregistry.node.protocol.consul.ConsulResponses;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulRegistration;
-import io.serviceregistry.node.sync.Reconciler;
-import io.serviceregistry.node.sync.SyncInventory;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;

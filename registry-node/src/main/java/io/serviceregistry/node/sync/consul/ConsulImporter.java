@@ -1,6 +1,8 @@
 package io.serviceregistry.node.sync.consul;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.internal.sync.Reconciler;
+import io.serviceregistry.internal.sync.SyncInventory;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.core.catalog.CheckStatus;
@@ -12,8 +14,6 @@ import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
-import io.serviceregistry.node.sync.Reconciler;
-import io.serviceregistry.node.sync.SyncInventory;
 import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import java.io.IOException;
 import java.util.List;

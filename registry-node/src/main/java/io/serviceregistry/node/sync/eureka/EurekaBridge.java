@@ -1,5 +1,6 @@
 package io.serviceregistry.node.sync.eureka;
 
+import io.serviceregistry.internal.sync.Backoff;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
@@ -15,7 +16,6 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaInstanceParser;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry.Name;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
-import io.serviceregistry.node.sync.Backoff;
 import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import io.serviceregistry.node.sync.bridge.BridgeStepLogger;
 import java.io.IOException;

@@ -5,14 +5,14 @@ import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.net.HttpURLConnection.HTTP_OK;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.internal.sync.Reconciler;
+import io.serviceregistry.internal.sync.SyncInventory;
 import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry.Name;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.eureka.model.EurekaStatus;
-import io.serviceregistry.node.sync.Reconciler;
-import io.serviceregistry.node.sync.SyncInventory;
 import io.serviceregistry.node.sync.bridge.BridgeRegistryAccess;
 import java.io.IOException;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class EurekaExporter implements Reconciler.Adapter<Name, EurekaListEntry, 
     EurekaExporter(EurekaPeerClient peer, BridgeRegistryAccess registry, Stream<EurekaListEntry> removed) {
         this.peer = peer;
         this.registry = registry;
-        this.reconciler = new Reconciler<>(registry.clock());
+        this.reconciler = new Reconciler<>(registry.clock()::monotonicNanos);
         removed.forEach(listed -> track(listed, false));
     }
 

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.config.value;
+package io.serviceregistry.internal;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -8,22 +8,25 @@ import java.util.regex.Pattern;
 
 /** A CIDR block, such as {@code 10.0.0.0/8}. An address without a prefix length matches only itself. */
 public record CidrBlock(InetAddress base, int prefixBits) {
+    /** The accepted syntax, for error messages. */
+    public static final String SYNTAX = "IP addresses or CIDR blocks, such as 10.0.0.5 or fd00::/64";
+
     private static final String OCTET = "(?:25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(?:\\." + OCTET + "){3}");
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f]{0,4}:[0-9A-Fa-f:.]{1,44}");
 
-    public static CidrBlock parse(String key, String entry) {
-        String[] parts = entry.split("/", 2);
-        InetAddress base =
-                findAddress(parts[0].replaceFirst("^\\[(.*)]$", "$1")).orElseThrow(() -> invalid(key, entry));
-        int bits = base.getAddress().length * Byte.SIZE;
-        if (parts.length == 1) {
-            return new CidrBlock(base, bits);
-        }
-        if (!parts[1].matches("[0-9]{1,3}") || Integer.parseInt(parts[1]) > bits) {
-            throw invalid(key, entry);
-        }
-        return new CidrBlock(base, Integer.parseInt(parts[1]));
+    /** Parses a CIDR block or a single address, or returns empty if the text is neither. */
+    public static Optional<CidrBlock> parse(String text) {
+        String[] parts = text.split("/", 2);
+        return findAddress(parts[0].replaceFirst("^\\[(.*)]$", "$1")).flatMap(base -> {
+            int bits = base.getAddress().length * Byte.SIZE;
+            if (parts.length == 1) {
+                return Optional.of(new CidrBlock(base, bits));
+            }
+            return parts[1].matches("[0-9]{1,3}") && Integer.parseInt(parts[1]) <= bits
+                    ? Optional.of(new CidrBlock(base, Integer.parseInt(parts[1])))
+                    : Optional.empty();
+        });
     }
 
     /** Parses an IP address, or returns empty if the text is not one. Never resolves a host name. */
@@ -47,9 +50,5 @@ public record CidrBlock(InetAddress base, int prefixBits) {
         int hostBits = own.length * Byte.SIZE - prefixBits;
         return own.length == other.length
                 && new BigInteger(1, own).xor(new BigInteger(1, other)).bitLength() <= hostBits;
-    }
-
-    private static ConfigException invalid(String key, String entry) {
-        return new ConfigException(key, entry, "IP addresses or CIDR blocks, such as 10.0.0.5 or fd00::/64");
     }
 }

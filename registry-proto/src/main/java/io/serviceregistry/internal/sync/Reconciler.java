@@ -1,6 +1,5 @@
-package io.serviceregistry.node.sync;
+package io.serviceregistry.internal.sync;
 
-import io.serviceregistry.node.time.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Only originals are copied, so a copy never returns to its source.
  *   <li>Only copies are replaced or removed. An original in the target blocks the copy with the same key.
  *   <li>Keys that either read did not cover are left unchanged.
- *   <li>If the source may have lost its data, removals are deferred for {@link #REFILL_TIMEOUT}.
+ *   <li>If the source may have lost its data, removals are deferred for the refill timeout.
  *   <li>A rejected write does not block the others, and is retried with {@link Backoff}, or at once if the instance changes.
  * </ul>
  *
@@ -70,12 +70,19 @@ public final class Reconciler<K, S, T> {
 
     private record Rejection(Object instance, String reason, Backoff backoff) {}
 
-    private final Clock clock;
+    private final LongSupplier monotonicNanos;
+    private final Duration refillTimeout;
     private final Map<K, Rejection> rejections = new LinkedHashMap<>();
     private @Nullable Long suspectedAtNanos;
 
-    public Reconciler(Clock clock) {
-        this.clock = clock;
+    /** Creates a reconciler with the default {@link #REFILL_TIMEOUT}. */
+    public Reconciler(LongSupplier monotonicNanos) {
+        this(monotonicNanos, REFILL_TIMEOUT);
+    }
+
+    public Reconciler(LongSupplier monotonicNanos, Duration refillTimeout) {
+        this.monotonicNanos = monotonicNanos;
+        this.refillTimeout = refillTimeout;
     }
 
     /** Runs one round, and returns a description of each difference that remains. */
@@ -123,11 +130,11 @@ public final class Reconciler<K, S, T> {
     private boolean defersRemovals(Adapter<K, S, T> adapter, int missing, SyncInventory<K, T> target)
             throws IOException {
         if (adapter.suspectsDataLoss(missing, target.copies().size())) {
-            long sinceNanos = Objects.requireNonNullElse(suspectedAtNanos, clock.monotonicNanos());
+            long sinceNanos = Objects.requireNonNullElse(suspectedAtNanos, monotonicNanos.getAsLong());
             suspectedAtNanos = sinceNanos;
             // A partial read of either side proves nothing, so copies that it hides count as missing.
             boolean refilling = (missing > 0 || target.unread() != null)
-                    && clock.monotonicNanos() - sinceNanos < REFILL_TIMEOUT.toNanos();
+                    && monotonicNanos.getAsLong() - sinceNanos < refillTimeout.toNanos();
             if (refilling || !adapter.trustSource()) {
                 return true;
             }
@@ -137,7 +144,7 @@ public final class Reconciler<K, S, T> {
     }
 
     private <V> void write(Map<K, V> instances, Write<K, V> write) throws IOException {
-        long nowNanos = clock.monotonicNanos();
+        long nowNanos = monotonicNanos.getAsLong();
         Map<K, V> due = filter(instances, (key, instance) -> {
             Rejection last = rejections.get(key);
             return last == null

@@ -1,4 +1,4 @@
-package io.serviceregistry.node.sync;
+package io.serviceregistry.internal.sync;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
