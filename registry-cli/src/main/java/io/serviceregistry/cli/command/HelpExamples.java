@@ -21,6 +21,7 @@ final class HelpExamples {
         update payments p1 --status DRAINING
         deregister payments p1
         agent --config services.yaml
+        kubernetes --cluster prod --allow-cidr 10.20.0.0/16
         discover payments --zone eu-1
         watch payments
         template pay.mustache:pay.conf --reload "nginx -s reload"

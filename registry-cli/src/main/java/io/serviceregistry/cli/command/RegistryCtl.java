@@ -37,6 +37,7 @@ import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.GlobalOptions;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.command.common.UsageErrors;
+import io.serviceregistry.cli.command.kubernetes.KubernetesCliCommand;
 import io.serviceregistry.cli.command.kv.ImportKeysCommand;
 import io.serviceregistry.cli.command.kv.KeyValueCliCommand;
 import io.serviceregistry.cli.command.lock.ListLocksCliCommand;
@@ -126,6 +127,7 @@ public final class RegistryCtl extends CommandGroup {
                 new LazySubcommand(new UpdateCliCommand()),
                 new LazySubcommand(new DeregisterCliCommand()),
                 new LazySubcommand(new AgentCommand()),
+                new LazySubcommand(new KubernetesCliCommand()),
                 new LazySubcommand(new DiscoverCliCommand()),
                 new LazySubcommand(new WatchCliCommand()),
                 new LazySubcommand(new TemplateCliCommand()),

@@ -118,6 +118,11 @@ public final class CliInvocationContext {
                         .resolve("service-registry"));
     }
 
+    /** Returns the value of an environment variable, or empty if it is unset or blank. */
+    public Optional<String> variable(String name) {
+        return context.variable(name);
+    }
+
     /** Returns the user's {@code LC_ALL}, or empty if it is not set. */
     public Optional<String> locale() {
         return context.variable("LC_ALL");

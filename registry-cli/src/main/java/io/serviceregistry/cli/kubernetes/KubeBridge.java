@@ -1,0 +1,191 @@
+package io.serviceregistry.cli.kubernetes;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
+import io.serviceregistry.cli.kubernetes.api.KubeObjectCache;
+import io.serviceregistry.cli.kubernetes.api.KubeResource;
+import io.serviceregistry.cli.kubernetes.api.KubeResourceWatcher;
+import io.serviceregistry.cli.kubernetes.exporter.KubeExporter;
+import io.serviceregistry.cli.kubernetes.importer.KubeImporter;
+import io.serviceregistry.cli.kubernetes.sync.CopyDirection;
+import io.serviceregistry.cli.kubernetes.sync.CopyDirectionLoop;
+import io.serviceregistry.cli.kubernetes.sync.KubeBridgeInbox;
+import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
+import io.serviceregistry.cli.kubernetes.sync.SkippedObjectLog;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.InstanceSpec;
+import io.serviceregistry.client.LeasePolicy;
+import io.serviceregistry.client.Registration;
+import io.serviceregistry.client.RegistrationListener;
+import io.serviceregistry.client.RegistrationOptions;
+import io.serviceregistry.client.RegistrationState;
+import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.ReportedStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The running bridge. Each Kubernetes watch and each direction has its own thread, so slow writes to one system do not delay the other.
+ * The bridge has no state of its own, and closing it changes neither system.
+ */
+public final class KubeBridge implements AutoCloseable {
+    private static final String OWN_SERVICE = "kubernetes-bridge";
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private final RegistryClient registry;
+    private final KubeApiClient api;
+    private final KubeBridgeSettings settings;
+    private final KubeResourceWatcher.Timing timing;
+    private final CliClock clock;
+    private final Consumer<String> log;
+    private final ThreadFactory threadFactory = new DefaultThreadFactory("kubernetes-bridge", true);
+    private final List<Thread> threads = new ArrayList<>();
+    private final List<KubeBridgeInbox> inboxes = new ArrayList<>();
+    private final CompletableFuture<RuntimeException> failure = new CompletableFuture<>();
+
+    /** Creates a bridge. The caller must close {@code registry} after the bridge, which also stops the bridge's registry watches. */
+    public KubeBridge(
+            RegistryClient registry,
+            KubeApiClient api,
+            KubeBridgeSettings settings,
+            KubeResourceWatcher.Timing timing,
+            CliClock clock,
+            Consumer<String> log) {
+        this.registry = registry;
+        this.api = api;
+        this.settings = settings;
+        this.timing = timing;
+        this.clock = clock;
+        this.log = log;
+    }
+
+    /** Returns the key of the instance that shows the status of the bridge. */
+    static InstanceKey ownKey(KubeBridgeSettings settings) {
+        return new InstanceKey(settings.defaultNamespace(), OWN_SERVICE, settings.cluster());
+    }
+
+    /** Runs the bridge until the calling thread is interrupted, or throws if another bridge replaces it or one of its threads fails. */
+    public void run(Duration ttl, KubeBridgeMonitor monitor) throws InterruptedException {
+        InstanceSpec own = InstanceSpec.of(ownKey(settings))
+                .withStatus(ReportedStatus.STARTING)
+                .withLease(LeasePolicy.ofTtl(ttl).withoutRemoval());
+        Registration registration = registry.keepRegistered(
+                own, RegistrationOptions.DEFAULT.keptOnClose().withListener(new OwnInstanceListener()));
+        Consumer<ReportedStatus> statusChanged = status -> {
+            var unused = registration.updateStatus(status); // the registration retries until it succeeds
+        };
+        addDirection(
+                true,
+                skipped -> new KubeImporter(registry.async(), settings, clock, skipped),
+                status -> monitor.update(KubeBridgeMonitor.Direction.IMPORT, status, statusChanged));
+        if (settings.export().isEnabled()) {
+            addDirection(
+                    false,
+                    skipped -> new KubeExporter(api, settings, clock, skipped, log),
+                    status -> monitor.update(KubeBridgeMonitor.Direction.EXPORT, status, statusChanged));
+        }
+        KubeObjectCache cache =
+                new KubeObjectCache((changes, listed) -> inboxes.forEach(inbox -> inbox.changed(changes, listed)));
+        for (String namespace : settings.kubeNamespaces()) {
+            for (KubeResource resource : KubeResource.values()) {
+                WatcherListener listener = new WatcherListener(resource + " " + namespace);
+                listener.disconnected("");
+                addThread(new KubeResourceWatcher(api, resource, namespace, cache, timing, clock, listener));
+            }
+        }
+        threads.forEach(
+                Thread::start); // last, so that no direction runs before it knows every watch that it must wait for
+        try {
+            throw failure.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("a thread of the bridge failed: " + e.getCause(), e.getCause());
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(Thread::interrupt);
+        try {
+            for (Thread thread : threads) {
+                thread.join(STOP_TIMEOUT.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void addDirection(
+            boolean imports,
+            Function<SkippedObjectLog, CopyDirection> direction,
+            Consumer<CopyDirectionLoop.Status> listener) {
+        KubeBridgeInbox inbox = new KubeBridgeInbox();
+        inboxes.add(inbox);
+        for (String namespace : settings.registryNamespaces()) {
+            var unused = registry.watch(settings.watchQuery(namespace, imports), inbox.registryListener(namespace));
+        }
+        SkippedObjectLog skipped = new SkippedObjectLog(log);
+        addThread(new CopyDirectionLoop(
+                direction.apply(skipped), inbox, skipped, clock, timing.maxRetryDelay(), listener));
+    }
+
+    /** Adds a thread whose unexpected failure stops the bridge. A restart is safe, whereas a lost change would leave a copy stale. */
+    private void addThread(Runnable task) {
+        Thread thread = threadFactory.newThread(task);
+        thread.setUncaughtExceptionHandler((any, thrown) -> failure.completeExceptionally(thrown));
+        threads.add(thread);
+    }
+
+    private final class WatcherListener implements KubeResourceWatcher.Listener {
+        private final String watch;
+        private final SkippedObjectLog unnamedObjects = new SkippedObjectLog(log);
+
+        WatcherListener(String watch) {
+            this.watch = watch;
+        }
+
+        @Override
+        public void connected() {
+            inboxes.forEach(inbox -> inbox.setKubeWatchState(watch, null));
+        }
+
+        @Override
+        public void disconnected(String reason) {
+            inboxes.forEach(inbox -> inbox.setKubeWatchState(watch, reason));
+        }
+
+        @Override
+        public void skipped(String problem) {
+            unnamedObjects.report(watch, List.of(problem));
+        }
+    }
+
+    private final class OwnInstanceListener implements RegistrationListener {
+        @Override
+        public void refused(AccessRefusedException refusal) {
+            log.accept("Skipped the bridge's own instance " + ownKey(settings) + ": " + refusal.getMessage());
+        }
+
+        @Override
+        public void stateChanged(RegistrationState previous, RegistrationState current) {
+            if (current instanceof RegistrationState.Rejected rejected) {
+                failure.complete(rejected.cause());
+            } else if (current instanceof RegistrationState.Fenced) {
+                failure.complete(new CliException(
+                        CliExitCode.FENCED,
+                        "LEASE_REPLACED",
+                        "another bridge has started with --cluster " + settings.cluster()
+                                + "; run only one for each cluster"));
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.serviceregistry.cli.kubernetes;
+
+import io.serviceregistry.cli.kubernetes.sync.CopyDirectionLoop;
+import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.client.ReportedStatus;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+
+/** Combines the states of the bridge's directions into its status, its log lines and its metrics. Thread-safe. */
+public final class KubeBridgeMonitor {
+    /** An outage has few distinct causes, but their messages can contain addresses and times. */
+    private static final int MAX_LOGGED_FAILURES_PER_OUTAGE = 20;
+
+    /** A direction of the bridge. */
+    enum Direction {
+        IMPORT("imported instances"),
+        EXPORT("exported endpoints");
+
+        private final String copies;
+
+        Direction(String copies) {
+            this.copies = copies;
+        }
+    }
+
+    private final Duration massDeletionDelay;
+    private final Consumer<String> log;
+    private final Map<Direction, CopyDirectionLoop.Status> directions = new TreeMap<>();
+    private final Set<String> loggedFailures = new HashSet<>();
+    private ReportedStatus status = ReportedStatus.STARTING;
+
+    public KubeBridgeMonitor(KubeBridgeSettings settings, Consumer<String> log) {
+        this.massDeletionDelay = settings.massDeletionDelay();
+        this.log = log;
+        directions.put(Direction.IMPORT, CopyDirectionLoop.Status.STARTING);
+        if (settings.export().isEnabled()) {
+            directions.put(Direction.EXPORT, CopyDirectionLoop.Status.STARTING);
+        }
+    }
+
+    /** Records the state of a direction. If the status of the bridge changes, calls {@code statusChanged} under this monitor's lock. */
+    synchronized void update(
+            Direction direction, CopyDirectionLoop.Status current, Consumer<ReportedStatus> statusChanged) {
+        CopyDirectionLoop.Status previous = Objects.requireNonNull(directions.put(direction, current));
+        if (current.deferredRemovals() > 0 && previous.deferredRemovals() == 0) {
+            log.accept("Deferring the removal of " + current.deferredRemovals() + " of " + current.copies() + ' '
+                    + direction.copies + " for " + HumanDuration.format(massDeletionDelay)
+                    + ", because their source may have lost its data");
+        } else if (current.deferredRemovals() == 0 && previous.deferredRemovals() > 0) {
+            log.accept("No longer deferring the removal of " + direction.copies);
+        }
+        for (String failure : current.failures()) {
+            if (loggedFailures.size() < MAX_LOGGED_FAILURES_PER_OUTAGE && loggedFailures.add(failure)) {
+                log.accept("Out of sync: " + failure);
+            }
+        }
+        boolean starting =
+                status == ReportedStatus.STARTING && current.failures().isEmpty() && current.deferredRemovals() == 0;
+        ReportedStatus next = directions.values().stream().allMatch(CopyDirectionLoop.Status::inSync)
+                ? ReportedStatus.UP
+                : starting ? ReportedStatus.STARTING : ReportedStatus.DOWN;
+        if (next != status) {
+            status = next;
+            statusChanged.accept(next);
+            if (next == ReportedStatus.UP) {
+                loggedFailures.clear();
+                log.accept("In sync: " + originals(Direction.IMPORT) + " instances imported, "
+                        + originals(Direction.EXPORT) + " endpoints exported");
+            }
+        }
+    }
+
+    synchronized boolean isInSync() {
+        return status == ReportedStatus.UP;
+    }
+
+    /** Returns the gauges in the Prometheus text format. */
+    synchronized String metrics() {
+        return gauge("in_sync", "1 if the copies are current, otherwise 0.", each -> each.inSync() ? 1 : 0)
+                + gauge(
+                        "originals",
+                        "Instances to import, or endpoints to export.",
+                        CopyDirectionLoop.Status::originals)
+                + gauge(
+                        "deferred_removals",
+                        "Copies that the protection against mass deletion keeps.",
+                        CopyDirectionLoop.Status::deferredRemovals)
+                + gauge("problems", "Skipped objects and rejected writes.", CopyDirectionLoop.Status::problems);
+    }
+
+    private String gauge(String suffix, String help, ToIntFunction<CopyDirectionLoop.Status> value) {
+        String name = "registry_kubernetes_" + suffix;
+        StringBuilder text = new StringBuilder("# HELP " + name + ' ' + help + "\n# TYPE " + name + " gauge\n");
+        directions.forEach((direction, each) -> text.append(name + "{direction=\""
+                + direction.name().toLowerCase(Locale.ROOT) + "\"} " + value.applyAsInt(each) + '\n'));
+        return text.toString();
+    }
+
+    private int originals(Direction direction) {
+        return directions
+                .getOrDefault(direction, CopyDirectionLoop.Status.STARTING)
+                .originals();
+    }
+}

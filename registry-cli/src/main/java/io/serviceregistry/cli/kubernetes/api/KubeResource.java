@@ -1,0 +1,50 @@
+package io.serviceregistry.cli.kubernetes.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.cli.kubernetes.model.KubeEndpointSliceReader;
+import io.serviceregistry.cli.kubernetes.model.KubeName;
+import io.serviceregistry.cli.kubernetes.model.KubeObject;
+import io.serviceregistry.cli.kubernetes.model.KubeServiceReader;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The kinds of objects that the bridge reads and writes. */
+public enum KubeResource {
+    SERVICES("Service", "/api/v1", "services"),
+    ENDPOINT_SLICES("EndpointSlice", "/apis/discovery.k8s.io/v1", "endpointslices");
+
+    /** Stands for all namespaces where a namespace is expected. */
+    public static final String ALL_NAMESPACES = "";
+
+    private final String kind;
+    private final String group;
+    private final String plural;
+
+    KubeResource(String kind, String group, String plural) {
+        this.kind = kind;
+        this.group = group;
+        this.plural = plural;
+    }
+
+    String kind() {
+        return kind;
+    }
+
+    String path(String namespace) {
+        return group + (namespace.isEmpty() ? "" : "/namespaces/" + namespace) + '/' + plural;
+    }
+
+    String path(KubeName name) {
+        return path(name.namespace()) + '/' + name.name();
+    }
+
+    /** Returns the object, or empty if it has no valid name, which is reported to {@code skipped}. */
+    Optional<KubeObject> read(JsonNode json, Consumer<String> skipped) {
+        try {
+            return Optional.of(this == SERVICES ? KubeServiceReader.read(json) : KubeEndpointSliceReader.read(json));
+        } catch (IllegalArgumentException e) {
+            skipped.accept("an object of kind " + kind + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

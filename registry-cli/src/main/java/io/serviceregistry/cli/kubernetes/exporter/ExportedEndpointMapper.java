@@ -1,0 +1,138 @@
+package io.serviceregistry.cli.kubernetes.exporter;
+
+import io.netty.util.NetUtil;
+import io.serviceregistry.cli.kubernetes.model.KubeName;
+import io.serviceregistry.cli.kubernetes.model.KubePort;
+import io.serviceregistry.cli.kubernetes.model.KubeService;
+import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
+import io.serviceregistry.client.EffectiveStatus;
+import io.serviceregistry.client.Endpoint;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.grpc.EndpointUri;
+import io.serviceregistry.internal.CidrBlock;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Maps registry instances to the endpoints and ports of a Kubernetes Service. */
+final class ExportedEndpointMapper {
+    /** The name of the port for an unnamed primary endpoint, in a Service that the bridge creates. */
+    private static final String PRIMARY_PORT_NAME = "default";
+
+    private static final int MAX_CREATED_PORTS = 16;
+
+    private record Target(String address, int port, String scheme) {}
+
+    private final KubeBridgeSettings settings;
+
+    ExportedEndpointMapper(KubeBridgeSettings settings) {
+        this.settings = settings;
+    }
+
+    /** Returns the endpoints of a Service, and reports each instance or address that cannot be exported. */
+    Map<ExportKey, ExportedEndpoint> map(
+            KubeService service, Collection<Instance> instances, Consumer<String> skipped) {
+        Map<ExportKey, ExportedEndpoint> endpoints = new LinkedHashMap<>();
+        for (Instance instance : instances) {
+            if (!isExportable(instance)) {
+                continue;
+            }
+            boolean ready = instance.healthy();
+            ExportedEndpoint state =
+                    new ExportedEndpoint(ready, true, !ready, instance.spec().zone(), service.uid());
+            portsByAddress(
+                            service,
+                            instance,
+                            reason -> skipped.accept(
+                                    "instance " + instance.key() + " for Service " + service.name() + ": " + reason))
+                    .forEach((address, ports) -> endpoints.merge(
+                            new ExportKey(service.name(), address, ports),
+                            state,
+                            (first, second) -> first.ready() ? first : second));
+        }
+        return endpoints;
+    }
+
+    /** Returns the ports for a new Service, which is empty if the instances have nothing to export. */
+    List<KubePort> servicePorts(Collection<Instance> instances, Consumer<String> skipped) {
+        List<KubePort> ports = new ArrayList<>();
+        for (Instance instance : instances) {
+            List<Endpoint> endpoints = isExportable(instance) ? instance.spec().endpoints() : List.of();
+            for (int i = 0; i < endpoints.size() && ports.size() < MAX_CREATED_PORTS; i++) {
+                Endpoint endpoint = endpoints.get(i);
+                boolean unnamedPrimary = i == 0 && endpoint.name().isEmpty();
+                String name = unnamedPrimary ? PRIMARY_PORT_NAME : portName(endpoint);
+                target(endpoint, reason -> skipped.accept("instance " + instance.key() + ": " + reason))
+                        .map(target -> new KubePort(
+                                name, target.port(), target.scheme().equals("udp") ? "UDP" : "TCP", ""))
+                        .filter(port ->
+                                KubeName.isDnsLabel(name) && ports.stream().noneMatch(other -> collide(port, other)))
+                        .ifPresent(port -> ports.add(unnamedPrimary ? 0 : ports.size(), port));
+            }
+        }
+        return ports;
+    }
+
+    private boolean isExportable(Instance instance) {
+        return (instance.healthy() || instance.status() == EffectiveStatus.DRAINING)
+                && !settings.source().equals(instance.spec().metadata().get(KubeBridgeSettings.SOURCE_KEY));
+    }
+
+    private Map<String, List<KubePort>> portsByAddress(
+            KubeService service, Instance instance, Consumer<String> skipped) {
+        Map<String, List<KubePort>> ports = new LinkedHashMap<>();
+        boolean matched = false;
+        for (KubePort port : service.ports()) {
+            boolean first = port.equals(service.ports().get(0));
+            Optional<Endpoint> endpoint = instance.spec().endpoints().stream()
+                    .filter(each -> !port.name().isEmpty() && portName(each).equals(port.name()))
+                    .findFirst()
+                    .or(() -> instance.primaryEndpoint()
+                            .filter(primary -> first
+                                    && (port.name().isEmpty() || primary.name().isEmpty())));
+            matched |= endpoint.isPresent();
+            endpoint.flatMap(each -> target(each, skipped))
+                    .ifPresent(target -> ports.computeIfAbsent(target.address(), any -> new ArrayList<>())
+                            .add(port.withNumber(target.port())));
+        }
+        if (!matched) {
+            skipped.accept("none of its endpoints has the name of a port of the Service");
+        }
+        return ports;
+    }
+
+    /** Returns the address of an endpoint if it may be exported. The API server rejects a whole slice for one invalid address. */
+    private Optional<Target> target(Endpoint endpoint, Consumer<String> skipped) {
+        EndpointUri uri = EndpointUri.read(endpoint.uri()).orElse(null);
+        InetAddress address =
+                uri == null ? null : CidrBlock.findAddress(uri.host()).orElse(null);
+        if (uri == null || address == null) {
+            skipped.accept((uri == null ? "its host" : uri.host()) + " is not an IP address");
+        } else if (address.isLoopbackAddress()
+                || address.isAnyLocalAddress()
+                || address.isLinkLocalAddress()
+                || address.isMulticastAddress()) {
+            skipped.accept(uri.host() + " is a loopback, unspecified, link-local or multicast address");
+        } else if (settings.export().allowedNetworks().stream().noneMatch(network -> network.contains(address))) {
+            skipped.accept(uri.host() + " is outside --allow-cidr");
+        } else {
+            return Optional.of(new Target(NetUtil.toAddressString(address), uri.port(), uri.scheme()));
+        }
+        return Optional.empty();
+    }
+
+    private static String portName(Endpoint endpoint) {
+        return endpoint.name().toLowerCase(Locale.ROOT).replace('_', '-').replace('.', '-');
+    }
+
+    private static boolean collide(KubePort port, KubePort other) {
+        return port.name().equals(other.name())
+                || (port.number() == other.number() && port.protocol().equals(other.protocol()));
+    }
+}

@@ -1,0 +1,138 @@
+package io.serviceregistry.cli.kubernetes.exporter;
+
+import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
+import io.serviceregistry.cli.kubernetes.model.KubeName;
+import io.serviceregistry.cli.kubernetes.model.KubeService;
+import io.serviceregistry.cli.kubernetes.model.KubeServiceState;
+import io.serviceregistry.cli.kubernetes.sync.CopyDirection;
+import io.serviceregistry.cli.kubernetes.sync.IncrementalCopier;
+import io.serviceregistry.cli.kubernetes.sync.KubeBridgeInbox;
+import io.serviceregistry.cli.kubernetes.sync.KubeBridgeSettings;
+import io.serviceregistry.cli.kubernetes.sync.SkippedObjectLog;
+import io.serviceregistry.cli.time.CliClock;
+import io.serviceregistry.client.Instance;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.WatchedInstances;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Exports registry services into annotated Services. A change costs time in proportion to the instances of its service. */
+public final class KubeExporter implements CopyDirection {
+    private record RegistryService(String namespace, String name) {}
+
+    private final KubeBridgeSettings settings;
+    private final ExportedEndpointMapper mapper;
+    private final EndpointSliceWriter writer;
+    private final IncrementalCopier<ExportKey, ExportedEndpoint, ExportedEndpoint> copier;
+    private final @Nullable KubeServiceCreator creator;
+    private final SkippedObjectLog skipped;
+    private final Map<KubeName, KubeService> exported = new HashMap<>();
+    private final Map<KubeName, Set<ExportKey>> originalKeys = new HashMap<>();
+
+    public KubeExporter(
+            KubeApiClient api,
+            KubeBridgeSettings settings,
+            CliClock clock,
+            SkippedObjectLog skipped,
+            Consumer<String> log) {
+        this.settings = settings;
+        this.mapper = new ExportedEndpointMapper(settings);
+        this.writer = new EndpointSliceWriter(api, clock);
+        this.copier = new IncrementalCopier<>(writer, settings, clock, skipped);
+        this.creator = settings.export().createPatterns().isEmpty()
+                ? null
+                : new KubeServiceCreator(api, settings, clock, skipped, log);
+        this.skipped = skipped;
+    }
+
+    @Override
+    public IncrementalCopier<?, ?, ?> copier() {
+        return copier;
+    }
+
+    @Override
+    public void apply(KubeBridgeInbox.Batch batch) {
+        batch.services().forEach((name, state) -> serviceChanged(name, state, batch));
+        if (batch.registryListed() || !batch.instances().isEmpty()) {
+            Set<RegistryService> changed = batch.instances().stream()
+                    .map(key -> new RegistryService(key.namespace(), key.service()))
+                    .collect(Collectors.toSet());
+            exported.forEach((name, service) -> {
+                if (batch.registryListed() || changed.contains(sourceOf(service))) {
+                    refresh(name, batch, !batch.registryListed());
+                }
+            });
+        }
+        writer.expireWrites().forEach(this::checkSlices);
+        if (creator != null) {
+            creator.apply(batch);
+        }
+    }
+
+    /** Writes only while the watches of Kubernetes are current, because a plan from stale slices would list endpoints twice. */
+    @Override
+    public void write(KubeBridgeInbox.Batch batch) throws IOException {
+        if (batch.kubeWatches().connected()) {
+            copier.writePending();
+            if (creator != null) {
+                creator.createMissing();
+            }
+        }
+    }
+
+    static Collection<Instance> instancesOf(WatchedInstances registry, String namespace, String service) {
+        return registry.instances().isEmpty()
+                ? List.of()
+                : registry.instances()
+                        .subMap(new InstanceKey(namespace, service, ""), new InstanceKey(namespace, service + '\0', ""))
+                        .values();
+    }
+
+    private void serviceChanged(KubeName name, KubeServiceState state, KubeBridgeInbox.Batch batch) {
+        writer.observe(name, state);
+        KubeService service = state.service();
+        KubeService current = service != null && service.exported() ? service : null;
+        if (!Objects.equals(exported.get(name), current)) {
+            exported.compute(name, (any, previous) -> current);
+            boolean malformed = service != null && service.malformed();
+            refresh(name, batch, !batch.kubeListed() && !batch.registryListed() && !malformed);
+        }
+        checkSlices(name);
+    }
+
+    private void refresh(KubeName name, KubeBridgeInbox.Batch batch, boolean deletionsSeen) {
+        KubeService service = exported.get(name);
+        List<String> problems = new ArrayList<>();
+        Map<ExportKey, ExportedEndpoint> endpoints = Map.of();
+        if (service != null) {
+            RegistryService source = sourceOf(service);
+            WatchedInstances registry = batch.registry().getOrDefault(source.namespace(), WatchedInstances.NONE);
+            endpoints = mapper.map(service, instancesOf(registry, source.namespace(), source.name()), problems::add);
+        }
+        skipped.report(name, problems);
+        endpoints.forEach(copier::put);
+        Set<ExportKey> keys = endpoints.keySet();
+        originalKeys.getOrDefault(name, Set.of()).stream()
+                .filter(key -> !keys.contains(key))
+                .forEach(deletionsSeen ? copier::remove : copier::forget);
+        originalKeys.compute(name, (any, previous) -> keys.isEmpty() ? null : keys);
+    }
+
+    private void checkSlices(KubeName service) {
+        originalKeys.getOrDefault(service, Set.of()).forEach(copier::targetChanged);
+        writer.keys(service).forEach(copier::targetChanged);
+    }
+
+    private RegistryService sourceOf(KubeService service) {
+        return new RegistryService(settings.registryNamespace(service.name().namespace()), service.registryService());
+    }
+}

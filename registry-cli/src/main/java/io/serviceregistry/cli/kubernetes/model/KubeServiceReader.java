@@ -1,0 +1,169 @@
+package io.serviceregistry.cli.kubernetes.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.serviceregistry.client.InstanceSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** Reads a Service from its JSON form. Kubernetes does not validate annotations, so any user who may edit a Service controls them. */
+public final class KubeServiceReader {
+    private static final Pattern REGISTRY_NAME = Pattern.compile("[A-Za-z0-9._-]{1,255}");
+    private static final Pattern VISIBLE_WORD = Pattern.compile("[!-~]{1,128}");
+
+    // The registry's limits, less the metadata that the bridge adds. A rejected instance would also miss its status
+    // changes.
+    private static final int MAX_TAGS = 64;
+    private static final int MAX_WEIGHT = 1_000_000;
+    private static final int MAX_METADATA_ENTRIES = 60;
+    private static final int MAX_METADATA_BYTES = 7 * 1024;
+
+    private final KubeName name;
+    private final List<String> problems = new ArrayList<>();
+
+    private KubeServiceReader(KubeName name) {
+        this.name = name;
+    }
+
+    /**
+     * Returns the Service, which is marked as malformed if it cannot be understood.
+     *
+     * @throws IllegalArgumentException if the object has no valid name
+     */
+    public static KubeService read(JsonNode json) {
+        KubeServiceReader reader = new KubeServiceReader(KubeFields.name(json));
+        try {
+            return reader.readFields(json);
+        } catch (IllegalArgumentException e) {
+            return reader.withoutAnnotations(false, true, List.of("Service " + reader.name + ": " + e.getMessage()));
+        }
+    }
+
+    /** Returns true if the text is a valid name for a service or a namespace in the registry. */
+    public static boolean isRegistryName(String text) {
+        return REGISTRY_NAME.matcher(text).matches();
+    }
+
+    private KubeService readFields(JsonNode json) {
+        JsonNode metadata = json.path("metadata");
+        JsonNode annotations = KubeFields.object(metadata, "annotations");
+        boolean imported = isEnabled(annotations, KubeMarks.IMPORT);
+        boolean exported = isEnabled(annotations, KubeMarks.EXPORT);
+        boolean created = KubeMarks.MANAGER.equals(
+                metadata.path("labels").path(KubeMarks.SERVICE_MANAGER_LABEL).asText());
+        if (!imported && !exported) {
+            return withoutAnnotations(created, false, List.of());
+        }
+        String renamed = KubeFields.text(annotations, KubeMarks.NAME).strip();
+        KubeFields.require(
+                renamed.isEmpty() || isRegistryName(renamed),
+                KubeMarks.NAME,
+                renamed,
+                "up to 255 letters, digits, '.', '_' or '-'");
+        JsonNode spec = KubeFields.object(json, "spec");
+        List<KubePort> ports = KubeFields.ports(spec);
+        if (KubeFields.text(spec, "type").equals("ExternalName")) {
+            problems.add("Service " + name + ": a Service of type ExternalName has no endpoints");
+            return withoutAnnotations(created, false, problems);
+        }
+        if (exported && (!KubeFields.object(spec, "selector").isEmpty() || ports.isEmpty())) {
+            problems.add("the export to Service " + name + ": the Service must have a port and no selector");
+            exported = false;
+        }
+        KubeService.InstanceAttributes attributes =
+                new KubeService.InstanceAttributes(tags(annotations), weight(annotations), metadata(annotations));
+        return new KubeService(
+                name,
+                KubeFields.text(metadata, "uid"),
+                imported,
+                exported,
+                renamed.isEmpty() ? name.name() : renamed,
+                created,
+                KubeFields.array(spec, "ipFamilies").path(0).asText().equals(KubeEndpointSlice.IPV6),
+                ports,
+                attributes,
+                false,
+                List.copyOf(problems));
+    }
+
+    private KubeService withoutAnnotations(boolean created, boolean malformed, List<String> reasons) {
+        return new KubeService(
+                name,
+                "",
+                false,
+                false,
+                name.name(),
+                created,
+                false,
+                List.of(),
+                KubeService.InstanceAttributes.DEFAULT,
+                malformed,
+                List.copyOf(reasons));
+    }
+
+    private static boolean isEnabled(JsonNode annotations, String key) {
+        if (!annotations.hasNonNull(key)) {
+            return false;
+        }
+        String value = KubeFields.text(annotations, key).strip();
+        KubeFields.require(
+                value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false"), key, value, "true or false");
+        return value.equalsIgnoreCase("true");
+    }
+
+    private Set<String> tags(JsonNode annotations) {
+        Set<String> tags = new TreeSet<>();
+        for (String entry : KubeFields.text(annotations, KubeMarks.TAGS).split("[,\\n]", -1)) {
+            String tag = entry.strip();
+            if (VISIBLE_WORD.matcher(tag).matches() && tags.size() < MAX_TAGS) {
+                tags.add(tag);
+            } else if (!tag.isEmpty()) {
+                skip(KubeMarks.TAGS, tag, "up to 64 tags of up to 128 visible ASCII characters, separated by commas");
+            }
+        }
+        return tags;
+    }
+
+    private int weight(JsonNode annotations) {
+        String text = KubeFields.text(annotations, KubeMarks.WEIGHT).strip();
+        int weight = text.matches("[0-9]{1,7}") ? Integer.parseInt(text) : 0;
+        if (weight >= 1 && weight <= MAX_WEIGHT) {
+            return weight;
+        }
+        if (!text.isEmpty()) {
+            skip(KubeMarks.WEIGHT, text, "1 to " + MAX_WEIGHT);
+        }
+        return InstanceSpec.DEFAULT_WEIGHT;
+    }
+
+    private Map<String, String> metadata(JsonNode annotations) {
+        Set<String> keys = new TreeSet<>();
+        annotations.fieldNames().forEachRemaining(keys::add);
+        keys.removeIf(key -> !key.startsWith(KubeMarks.METADATA_PREFIX));
+        Map<String, String> metadata = new TreeMap<>();
+        int bytes = 0;
+        for (String annotation : keys) {
+            String key = annotation.substring(KubeMarks.METADATA_PREFIX.length());
+            String value = KubeFields.text(annotations, annotation);
+            int size = key.length() + value.getBytes(StandardCharsets.UTF_8).length;
+            if (VISIBLE_WORD.matcher(key).matches()
+                    && metadata.size() < MAX_METADATA_ENTRIES
+                    && bytes + size <= MAX_METADATA_BYTES) {
+                metadata.put(key, value);
+                bytes += size;
+            } else {
+                skip("metadata", key, "up to 60 entries with 7 KiB in total");
+            }
+        }
+        return metadata;
+    }
+
+    private void skip(String annotation, String value, String expected) {
+        problems.add("an annotation of Service " + name + ": " + KubeFields.describe(annotation, value, expected));
+    }
+}

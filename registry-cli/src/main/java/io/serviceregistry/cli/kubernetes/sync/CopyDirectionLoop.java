@@ -1,0 +1,99 @@
+package io.serviceregistry.cli.kubernetes.sync;
+
+import io.serviceregistry.cli.time.CliClock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one direction of the bridge on one thread, until that thread is interrupted. A change is written as soon as it arrives. */
+public final class CopyDirectionLoop implements Runnable {
+    /** The resolution of the removal delay and of retries. */
+    private static final Duration TICK = Duration.ofMillis(200);
+
+    private static final Duration MAX_WRITE_RETRY_DELAY = Duration.ofSeconds(1);
+
+    /**
+     * The state of a direction after a round.
+     *
+     * @param failures why the direction is out of sync; empty while it starts or defers a mass deletion
+     * @param copies the number of copies of which {@code deferredRemovals} is a part
+     */
+    public record Status(
+            boolean inSync, List<String> failures, int originals, int deferredRemovals, int copies, int problems) {
+        public static final Status STARTING = new Status(false, List.of(), 0, 0, 0, 0);
+    }
+
+    private final CopyDirection direction;
+    private final KubeBridgeInbox inbox;
+    private final SkippedObjectLog skipped;
+    private final CliClock clock;
+    private final long retryDelayNanos;
+    private final Consumer<Status> listener;
+    private @Nullable String writeFailure;
+    private long failedAtNanos;
+
+    public CopyDirectionLoop(
+            CopyDirection direction,
+            KubeBridgeInbox inbox,
+            SkippedObjectLog skipped,
+            CliClock clock,
+            Duration maxRetryDelay,
+            Consumer<Status> listener) {
+        this.direction = direction;
+        this.inbox = inbox;
+        this.skipped = skipped;
+        this.clock = clock;
+        this.retryDelayNanos = Math.min(maxRetryDelay.toNanos(), MAX_WRITE_RETRY_DELAY.toNanos());
+        this.listener = listener;
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                runRound(inbox.take(TICK));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void runRound(KubeBridgeInbox.Batch batch) {
+        IncrementalCopier<?, ?, ?> copier = direction.copier();
+        direction.apply(batch);
+        boolean connected =
+                batch.kubeWatches().connected() && batch.registryWatches().connected();
+        if (!connected) {
+            copier.disconnected();
+        }
+        if (writeFailure == null || clock.monotonicNanos() - failedAtNanos >= retryDelayNanos) {
+            try {
+                direction.write(batch);
+                if (connected) {
+                    copier.removeOrphans();
+                }
+                writeFailure = null;
+            } catch (IOException e) {
+                writeFailure = "cannot write: " + e.getMessage();
+                failedAtNanos = clock.monotonicNanos();
+            }
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            return;
+        }
+        List<String> failures = new ArrayList<>(batch.kubeWatches().failures());
+        failures.addAll(batch.registryWatches().failures());
+        Optional.ofNullable(writeFailure).ifPresent(failures::add);
+        listener.accept(new Status(
+                failures.isEmpty() && copier.isInSync(),
+                failures,
+                copier.originalCount(),
+                copier.deferredRemovals(),
+                copier.copiesAtLastCheck(),
+                skipped.count()));
+    }
+}

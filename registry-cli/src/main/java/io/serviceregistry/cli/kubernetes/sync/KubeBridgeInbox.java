@@ -1,0 +1,142 @@
+package io.serviceregistry.cli.kubernetes.sync;
+
+import io.serviceregistry.cli.kubernetes.api.KubeObjectCache;
+import io.serviceregistry.cli.kubernetes.model.KubeName;
+import io.serviceregistry.cli.kubernetes.model.KubeServiceState;
+import io.serviceregistry.client.InstanceChanges;
+import io.serviceregistry.client.InstanceEvent;
+import io.serviceregistry.client.InstanceKey;
+import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.WatchListener;
+import io.serviceregistry.client.WatchState;
+import io.serviceregistry.client.WatchedInstances;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes changes from the watches of both systems to the thread of one direction. Thread-safe. It retains only the latest state of each
+ * object, so a direction that is slow neither blocks the watches nor builds up a backlog.
+ */
+public final class KubeBridgeInbox implements KubeObjectCache.Listener {
+    /**
+     * The changes since the previous batch.
+     *
+     * @param services the new state of each changed Kubernetes Service
+     * @param kubeListed true if a list contributed to {@code services}
+     * @param registry the latest instances of every registry namespace that has been read
+     * @param instances the registry instances that events have changed
+     * @param registryListed true if a registry namespace was read anew, so that any instance may have changed
+     */
+    public record Batch(
+            Map<KubeName, KubeServiceState> services,
+            boolean kubeListed,
+            Map<String, WatchedInstances> registry,
+            Set<InstanceKey> instances,
+            boolean registryListed,
+            Connections kubeWatches,
+            Connections registryWatches) {}
+
+    /** Whether all watches of one system are current, and the reason of each that has failed. A watch that is starting has no reason. */
+    public record Connections(boolean connected, List<String> failures) {
+        private static Connections of(Map<String, String> disconnected) {
+            return new Connections(
+                    disconnected.isEmpty(),
+                    disconnected.values().stream()
+                            .filter(reason -> !reason.isEmpty())
+                            .toList());
+        }
+    }
+
+    private final Map<String, WatchedInstances> registry = new HashMap<>();
+    private final Map<String, String> disconnectedKubeWatches = new TreeMap<>();
+    private final Map<String, String> disconnectedRegistryWatches = new TreeMap<>();
+    private Map<KubeName, KubeServiceState> services = new HashMap<>();
+    private Set<InstanceKey> instances = new HashSet<>();
+    private boolean kubeListed;
+    private boolean registryListed;
+    private boolean changed;
+
+    @Override
+    public synchronized void changed(Map<KubeName, KubeServiceState> changes, boolean listed) {
+        services.putAll(changes);
+        kubeListed |= listed;
+        wake();
+    }
+
+    /** Records why a Kubernetes watch is not current: null if it is, and empty if it is starting. */
+    public synchronized void setKubeWatchState(String watch, @Nullable String reason) {
+        disconnectedKubeWatches.compute(watch, (any, previous) -> reason);
+        wake();
+    }
+
+    /** Returns the listener for the watch of a registry namespace, which counts as starting from now on. */
+    public WatchListener registryListener(String namespace) {
+        setRegistryWatchState(namespace, "");
+        return new WatchListener() {
+            @Override
+            public void synced(WatchedInstances previous, WatchedInstances current) {
+                registryChanged(namespace, current, List.of(), true);
+            }
+
+            @Override
+            public void changed(InstanceChanges changes, WatchedInstances current) {
+                registryChanged(namespace, current, changes.events(), false);
+            }
+
+            @Override
+            public void stateChanged(WatchState previous, WatchState current) {
+                RegistryException cause = current instanceof WatchState.Connecting connecting
+                        ? connecting.cause()
+                        : current instanceof WatchState.Rejected rejected ? rejected.cause() : null;
+                String reason = cause == null ? "" : "cannot read the registry: " + cause.getMessage();
+                setRegistryWatchState(namespace, current instanceof WatchState.Following ? null : reason);
+            }
+        };
+    }
+
+    /** Returns the next batch as soon as anything has changed, or an empty batch after about {@code timeout}. */
+    public synchronized Batch take(Duration timeout) throws InterruptedException {
+        if (!changed) {
+            TimeUnit.NANOSECONDS.timedWait(this, timeout.toNanos());
+        }
+        Batch batch = new Batch(
+                services,
+                kubeListed,
+                Map.copyOf(registry),
+                instances,
+                registryListed,
+                Connections.of(disconnectedKubeWatches),
+                Connections.of(disconnectedRegistryWatches));
+        services = new HashMap<>();
+        instances = new HashSet<>();
+        kubeListed = false;
+        registryListed = false;
+        changed = false;
+        return batch;
+    }
+
+    private synchronized void registryChanged(
+            String namespace, WatchedInstances current, List<InstanceEvent> events, boolean listed) {
+        registry.put(namespace, current);
+        events.forEach(event -> instances.add(event.key()));
+        registryListed |= listed;
+        wake();
+    }
+
+    private synchronized void setRegistryWatchState(String namespace, @Nullable String reason) {
+        disconnectedRegistryWatches.compute(namespace, (any, previous) -> reason);
+        wake();
+    }
+
+    private void wake() {
+        changed = true;
+        notifyAll();
+    }
+}

@@ -1,0 +1,69 @@
+package io.serviceregistry.cli.kubernetes.sync;
+
+import io.serviceregistry.client.InstanceFilter;
+import io.serviceregistry.client.WatchQuery;
+import io.serviceregistry.internal.CidrBlock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Defines which objects the bridge copies, and when it removes copies.
+ *
+ * @param cluster the name of the Kubernetes cluster in instance ids and metadata
+ * @param kubeNamespaces the Kubernetes namespaces to watch; one empty name stands for all
+ * @param defaultNamespace the registry namespace of the bridge's own instance, and of Services that {@code namespaceMap} does not cover
+ * @param namespaceMap the registry namespace for a Kubernetes namespace
+ * @param removalDelay how long a vanished endpoint may take to appear in another slice
+ * @param massDeletionDelay how long copies remain if a list lacks most of their originals
+ */
+public record KubeBridgeSettings(
+        String cluster,
+        Set<String> kubeNamespaces,
+        String defaultNamespace,
+        Map<String, String> namespaceMap,
+        Export export,
+        Duration removalDelay,
+        Duration massDeletionDelay) {
+    /** The metadata key that marks an imported instance. It is stored in the registry, so later releases must still recognize it. */
+    public static final String SOURCE_KEY = "registry.source";
+
+    /**
+     * The settings of the export into Kubernetes.
+     *
+     * @param allowedNetworks the networks whose addresses may be exported; empty to disable the export
+     * @param createPatterns the registry services for which the bridge creates Services
+     * @param createNamespace the Kubernetes namespace of these Services
+     */
+    public record Export(List<CidrBlock> allowedNetworks, List<Pattern> createPatterns, String createNamespace) {
+        public boolean isEnabled() {
+            return !allowedNetworks.isEmpty();
+        }
+    }
+
+    /** Returns the value of {@link #SOURCE_KEY} on the instances that this bridge imports. */
+    public String source() {
+        return "kubernetes:" + cluster;
+    }
+
+    public String registryNamespace(String kubeNamespace) {
+        return namespaceMap.getOrDefault(kubeNamespace, defaultNamespace);
+    }
+
+    public Set<String> registryNamespaces() {
+        Set<String> all = new TreeSet<>(namespaceMap.values());
+        all.add(defaultNamespace);
+        return all;
+    }
+
+    /** Returns the query for the instances that this bridge has imported, or for all others, in one namespace. */
+    public WatchQuery watchQuery(String namespace, boolean imported) {
+        return WatchQuery.of()
+                .inNamespace(namespace)
+                .withFilter(InstanceFilter.ALL)
+                .withSelector(SOURCE_KEY + (imported ? "=" : "!=") + source());
+    }
+}
