@@ -1,0 +1,17 @@
+# Five nodes with existing Secrets, a shared backup volume, and a bridge that is limited to one namespace.
+nodes: 5
+tls:
+  mode: required
+  secretNames: [a, b, c, d, "5"]
+  secretKeys: { cert: tls.crt, key: tls.key, ca: ca.crt }
+accessControl: { enabled: true, operatorsSecret: operators }
+backup: { enabled: true, existingClaim: backups }
+podAntiAffinity: none
+podDisruptionBudget: { enabled: false }
+networkPolicy: { enabled: false }
+bridge:
+  enabled: true
+  tokenSecret: bridge
+  kubeNamespaces: [default]
+  allowCidrs: [10.20.0.0/16, "fd00::/8"]
+  createServices: ["*"]
