@@ -80,6 +80,11 @@ public final class FakeKubeApiServer implements AutoCloseable {
         return stored;
     }
 
+    /** Stores an object without an event, as a watch from a future resource version would miss it. */
+    public synchronized void putUnreported(ObjectNode object) {
+        objects.put(key(object), object);
+    }
+
     public synchronized boolean delete(String kind, String name) {
         ObjectNode removed = objects.remove(kind + '/' + name);
         if (removed != null) {

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
  * <ul>
  *   <li>The round for <em>pending</em> keys writes the new and changed originals, and removes the copies whose original was seen to be
  *       deleted. A key stays pending until its copy is correct.
- *   <li>The round for <em>orphans</em> removes the copies that lack an original although no deletion was seen, as after a list. It runs only
- *       while both systems are completely read, and defers a mass deletion.
+ *   <li>The round for <em>orphans</em> removes the copies that lack an original although no deletion was seen, as after a list. It runs
+ *       only while both systems are completely read, and defers a mass deletion.
  * </ul>
  */
 public final class IncrementalCopier<K, S, T> {

@@ -154,7 +154,7 @@ class KubeBridgeClusterTest {
         assertThat(instances("web")).hasSize(6);
 
         try (RunningCommand third = bridge("--mass-deletion-delay=100ms")) {
-            awaitLog(third, "No longer deferring the removal of imported instances");
+            awaitLog(third, "In sync: 0 instances imported");
             assertThat(instances("web")).isEmpty();
         }
     }

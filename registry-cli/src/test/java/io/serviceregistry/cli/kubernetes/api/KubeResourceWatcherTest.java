@@ -110,6 +110,15 @@ class KubeResourceWatcherTest {
         assertThat(reports).anyMatch(report -> report.contains("timed out"));
     }
 
+    @Test
+    void aPeriodicListFindsAChangeThatNoWatchReports() {
+        start(Duration.ofMillis(600), NEVER, TIMEOUT);
+        server.putUnreported(KubeFixtures.service("d"));
+
+        eventually(() -> assertThat(listedByName).containsEntry("d", true));
+        assertThat(reports).containsOnly("connected");
+    }
+
     private void start(Duration relistInterval, Duration watchTimeout, Duration timeout) {
         CliClock clock = new SystemCliClock();
         KubeObjectCache cache = new KubeObjectCache((changes, listed) -> changes.forEach((name, state) -> {

@@ -96,7 +96,7 @@ class ExportedEndpointMapperTest {
         return InstanceSpec.of("orders", "o1", uri);
     }
 
-    private static Instance up(InstanceSpec spec) {
+    static Instance up(InstanceSpec spec) {
         return instance(spec, EffectiveStatus.UP, true);
     }
 
