@@ -159,6 +159,11 @@ public final class KubeBridge implements AutoCloseable {
         }
 
         @Override
+        public void relisting() {
+            inboxes.forEach(inbox -> inbox.kubeWatchEnded(watch));
+        }
+
+        @Override
         public void disconnected(String reason) {
             inboxes.forEach(inbox -> inbox.setKubeWatchState(watch, reason));
         }

@@ -23,6 +23,9 @@ public final class KubeResourceWatcher implements Runnable {
         /** Called when the cache is complete and a watch keeps it current. */
         void connected();
 
+        /** Called when the watch has ended, even without a failure. The cache may miss events until the next list is complete. */
+        void relisting();
+
         void disconnected(String reason);
 
         /** Called for an object that has no valid name. */
@@ -62,7 +65,9 @@ public final class KubeResourceWatcher implements Runnable {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 long startedNanos = clock.monotonicNanos();
-                if (attempt()) {
+                boolean listIsDue = attempt();
+                listener.relisting();
+                if (listIsDue) {
                     delayNanos = 0;
                     continue;
                 }

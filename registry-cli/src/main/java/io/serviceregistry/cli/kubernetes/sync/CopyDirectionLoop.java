@@ -65,6 +65,7 @@ public final class CopyDirectionLoop implements Runnable {
     private void runRound(KubeBridgeInbox.Batch batch) {
         IncrementalCopier<?, ?, ?> copier = direction.copier();
         direction.apply(batch);
+        copier.setRelisting(batch.kubeRelisting());
         boolean connected =
                 batch.kubeWatches().connected() && batch.registryWatches().connected();
         if (!connected) {

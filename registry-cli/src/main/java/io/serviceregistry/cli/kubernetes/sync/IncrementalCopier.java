@@ -43,6 +43,7 @@ public final class IncrementalCopier<K, S, T> {
     private boolean orphanRoundNeeded = true;
     private long orphanRoundAtNanos;
     private boolean checkedSinceConnected;
+    private boolean relisting;
     private int deferredRemovals;
     private int copiesAtLastCheck;
 
@@ -112,11 +113,16 @@ public final class IncrementalCopier<K, S, T> {
         postponeOrphanRound();
     }
 
+    /** Suspends the delayed removals and the round for orphans during a list, which may show that an endpoint has only moved. */
+    public void setRelisting(boolean inProgress) {
+        relisting = inProgress;
+    }
+
     /** Runs the round for the pending keys. */
     public void writePending() throws IOException {
         long nowNanos = clock.monotonicNanos();
         List<K> due = removalDeadlines.entrySet().stream()
-                .takeWhile(entry -> nowNanos - entry.getValue() >= 0)
+                .takeWhile(entry -> !relisting && nowNanos - entry.getValue() >= 0)
                 .map(Map.Entry::getKey)
                 .toList();
         due.forEach(removalDeadlines::remove);
@@ -127,7 +133,7 @@ public final class IncrementalCopier<K, S, T> {
 
     /** Runs the round for the orphans, if there may be any. */
     public void removeOrphans() throws IOException {
-        if (!orphanRoundNeeded || clock.monotonicNanos() - orphanRoundAtNanos < 0) {
+        if (relisting || !orphanRoundNeeded || clock.monotonicNanos() - orphanRoundAtNanos < 0) {
             return;
         }
         List<String> problems = orphanReconciler.reconcile(new OrphanRound());

@@ -30,6 +30,7 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
      *
      * @param services the new state of each changed Kubernetes Service
      * @param kubeListed true if a list contributed to {@code services}
+     * @param kubeRelisting true if a Kubernetes watch has ended, and the next one has not started yet
      * @param registry the latest instances of every registry namespace that has been read
      * @param instances the registry instances that events have changed
      * @param registryListed true if a registry namespace was read anew, so that any instance may have changed
@@ -37,6 +38,7 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
     public record Batch(
             Map<KubeName, KubeServiceState> services,
             boolean kubeListed,
+            boolean kubeRelisting,
             Map<String, WatchedInstances> registry,
             Set<InstanceKey> instances,
             boolean registryListed,
@@ -57,6 +59,7 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
     private final Map<String, WatchedInstances> registry = new HashMap<>();
     private final Map<String, String> disconnectedKubeWatches = new TreeMap<>();
     private final Map<String, String> disconnectedRegistryWatches = new TreeMap<>();
+    private final Set<String> endedKubeWatches = new HashSet<>();
     private Map<KubeName, KubeServiceState> services = new HashMap<>();
     private Set<InstanceKey> instances = new HashSet<>();
     private boolean kubeListed;
@@ -73,7 +76,13 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
     /** Records why a Kubernetes watch is not current: null if it is, and empty if it is starting. */
     public synchronized void setKubeWatchState(String watch, @Nullable String reason) {
         disconnectedKubeWatches.compute(watch, (any, previous) -> reason);
+        endedKubeWatches.remove(watch);
         wake();
+    }
+
+    /** Records that a Kubernetes watch has ended, until its state is set again. That alone does not count as a disconnection. */
+    public synchronized void kubeWatchEnded(String watch) {
+        endedKubeWatches.add(watch);
     }
 
     /** Returns the listener for the watch of a registry namespace, which counts as starting from now on. */
@@ -109,6 +118,7 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
         Batch batch = new Batch(
                 services,
                 kubeListed,
+                !endedKubeWatches.isEmpty(),
                 Map.copyOf(registry),
                 instances,
                 registryListed,

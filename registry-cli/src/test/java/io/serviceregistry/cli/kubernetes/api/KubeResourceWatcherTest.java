@@ -63,7 +63,7 @@ class KubeResourceWatcherTest {
 
         server.changeUnobserved(() -> server.delete("Service", "b"));
         eventually(() -> assertThat(removed).containsExactly("a by an event", "b by a list"));
-        assertThat(reports).noneMatch(report -> report.startsWith("cannot read"));
+        assertThat(reports).contains("relisting").noneMatch(report -> report.startsWith("cannot read"));
     }
 
     @Test
@@ -116,7 +116,7 @@ class KubeResourceWatcherTest {
         server.putUnreported(KubeFixtures.service("d"));
 
         eventually(() -> assertThat(listedByName).containsEntry("d", true));
-        assertThat(reports).containsOnly("connected");
+        assertThat(reports).containsOnly("connected", "relisting");
     }
 
     private void start(Duration relistInterval, Duration watchTimeout, Duration timeout) {
@@ -131,6 +131,11 @@ class KubeResourceWatcherTest {
             @Override
             public void connected() {
                 reports.add("connected");
+            }
+
+            @Override
+            public void relisting() {
+                reports.add("relisting");
             }
 
             @Override

@@ -70,6 +70,21 @@ class IncrementalCopierTest {
     }
 
     @Test
+    void aDelayedRemovalWaitsForASlowListThatMayShowAMove() throws IOException {
+        copier.removeAfterDelay(0);
+        copier.removeAfterDelay(1);
+        copier.forget(2);
+        copier.setRelisting(true);
+        runAfter(20);
+        assertThat(target.copies).hasSize(10);
+
+        copier.put(0, "up");
+        copier.setRelisting(false);
+        runAfter(0);
+        assertThat(target.copies).hasSize(8).containsKey(0);
+    }
+
+    @Test
     void aListThatLacksHalfOfTheCopiesIsTrusted() throws IOException {
         IntStream.range(0, 5).forEach(copier::forget);
         runAfter(1);
