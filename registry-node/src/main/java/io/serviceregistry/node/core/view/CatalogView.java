@@ -83,6 +83,14 @@ public record CatalogView(StateImage image) {
         return page;
     }
 
+    /** Returns a lazy stream of the keys of a namespace's services, in name order. */
+    public Stream<ServiceKey> serviceKeys(String namespace) {
+        return Stream.iterate(
+                image.services().higherKey(new ServiceKey(namespace, "")),
+                key -> key != null && key.namespace().equals(namespace),
+                image.services()::higherKey);
+    }
+
     /** Returns the instances of a service that was obtained from this view. */
     public List<InstanceView> views(Service service) {
         return new ServiceView(image, service).instances();

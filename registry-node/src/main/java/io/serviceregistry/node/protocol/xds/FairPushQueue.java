@@ -21,6 +21,9 @@ final class FairPushQueue {
     /** The time whose bytes may be sent at once after an idle period. By default that is 5 MB, or 100 instances to 1,000 clients. */
     static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** The cost of reading one item, which is about the size of an encoded instance. */
+    private static final int READ_BYTES = 32;
+
     /** Maximum number of pushes in one task, after which the thread handles requests. */
     private static final int MAX_PUSHES_PER_TASK = 64;
 
@@ -99,9 +102,14 @@ final class FairPushQueue {
         }
     }
 
-    /** Counts bytes that the running push has sent, or work that it did instead. A large push delays the following ones. */
+    /** Counts bytes that the running push has sent. A large push delays the following ones. */
     void charge(long bytes) {
         chargedBytes += bytes;
+    }
+
+    /** Counts the instances, services or names that the running push has read. Otherwise small responses could keep the thread busy. */
+    void chargeReads(int count) {
+        charge((long) READ_BYTES * count);
     }
 
     /** Returns the number of waiting pushes. May be called from any thread. */

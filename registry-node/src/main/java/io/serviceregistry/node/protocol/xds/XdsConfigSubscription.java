@@ -19,9 +19,6 @@ import java.util.stream.Stream;
 final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNotifier.Listener {
     private static final String WILDCARD = "*";
 
-    /** The bytes that looking at one service costs against the rate limit, even if no response results. */
-    private static final int SCAN_BYTES = 32;
-
     private final SortedMap<String, Entry> entries = new TreeMap<>();
     private final XdsChangeNotifier.ServiceList topic;
     private boolean hadNames;
@@ -114,7 +111,7 @@ final class XdsConfigSubscription extends XdsSubscription implements XdsChangeNo
                     .forEach(service -> response.add(stream.resources().config(type, service), 0));
         }
         if (!requested && response.version() == sentVersion) {
-            stream.pushes().charge((long) SCAN_BYTES * (entries.size() + services.size()));
+            stream.pushes().chargeReads(entries.size());
             pending = false;
             return Optional.empty();
         }

@@ -9,12 +9,6 @@ import java.util.List;
 final class XdsResourceCache {
     private static final int ENTRY_BYTES = 300;
 
-    /**
-     * The bytes that reading one instance costs against the rate limit. Otherwise a client could keep the thread busy with many names of a
-     * large service that all have small responses.
-     */
-    private static final int SCAN_BYTES = 32;
-
     /** The zone is empty unless the resource depends on it. The name is its text, or the parsed name if the namespace matters. */
     private record Key(XdsResourceType type, Object name, String zone) {}
 
@@ -49,7 +43,7 @@ final class XdsResourceCache {
         return resources.getVersion(
                 new Key(XdsResourceType.ENDPOINTS, name, zone), changes.generation(name.service()), () -> {
                     List<InstanceView> instances = view.instancesOf(name.service());
-                    pushes.charge((long) SCAN_BYTES * instances.size());
+                    pushes.chargeReads(instances.size());
                     return endpoints.encode(name, zone, instances);
                 });
     }

@@ -37,7 +37,7 @@ final class XdsStream {
         this.call = call;
         this.access = access;
         this.client = client;
-        this.wildcard = new XdsWildcard(client, server.counters());
+        this.wildcard = new XdsWildcard(client, server.counters(), server.pushes);
     }
 
     /** Applies a request, or throws the error with which the stream must be closed. */

@@ -2,6 +2,8 @@ package io.serviceregistry.node.protocol.xds;
 
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.common.ServiceKey;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,20 +18,28 @@ final class XdsWildcard {
 
     private final XdsClientInfo client;
     private final XdsCounters counters;
+    private final FairPushQueue pushes;
     private List<String> listed = List.of();
 
-    XdsWildcard(XdsClientInfo client, XdsCounters counters) {
+    XdsWildcard(XdsClientInfo client, XdsCounters counters, FairPushQueue pushes) {
         this.client = client;
         this.counters = counters;
+        this.pushes = pushes;
     }
 
     /** Returns the names of the services that exist and that the caller may discover, in ascending order. */
     List<String> services(AuthorizedReadView from) {
-        List<String> first = from.services(client.namespace(), "", XdsRequest.MAX_NAMES + 1).stream()
-                .map(service -> service.key().service())
-                .toList();
+        List<String> first = new ArrayList<>();
+        Iterator<ServiceKey> all = from.view().serviceKeys(client.namespace()).iterator();
+        while (all.hasNext() && first.size() <= XdsRequest.MAX_NAMES) {
+            ServiceKey service = all.next();
+            pushes.chargeReads(1);
+            if (from.permissions().canDiscover(service)) {
+                first.add(service.service());
+            }
+        }
         if (first.size() <= XdsRequest.MAX_NAMES) {
-            listed = first;
+            listed = List.copyOf(first);
             return listed;
         }
         SortedSet<String> names = new TreeSet<>();

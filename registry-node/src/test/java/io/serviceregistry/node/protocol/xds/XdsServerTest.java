@@ -20,10 +20,13 @@ import io.serviceregistry.node.core.catalog.Endpoint;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.permission.AccessRule;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.proto.v1.AccessServiceGrpc;
+import io.serviceregistry.proto.v1.ListMissingRightsRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -350,6 +353,21 @@ class XdsServerTest {
 
         fixture.applyAsOperator(grant("header", rule(AccessVerb.DISCOVER, "orders")));
         assertThat(names(envoy.next(CDS))).containsExactly("orders");
+    }
+
+    @Test
+    void theReportOfMissingPermissionsListsTheNamesOfAStream() {
+        fixture.applyAsOperator(grant("root", AccessRule.EVERYTHING), grant("shop", rule(AccessVerb.DISCOVER, "pay")));
+
+        client().withMetadata("token", token("shop"))
+                .subscribe(LDS, "orders~near", "pay")
+                .next(LDS);
+
+        assertThat(AccessServiceGrpc.newBlockingStub(fixture.channel(token("root")))
+                        .listMissingRights(ListMissingRightsRequest.getDefaultInstance())
+                        .getMissingList())
+                .extracting(missing -> missing.getCaller() + ' ' + missing.getMissing())
+                .containsExactly("token:shop DISCOVER on default/orders");
     }
 
     /** Waits until another stream has an address of orders, and then asserts that the next response is that to a new request. */
