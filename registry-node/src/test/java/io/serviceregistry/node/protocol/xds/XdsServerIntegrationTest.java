@@ -14,6 +14,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.access.SetClosed;
 import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.Endpoint;
@@ -25,6 +27,7 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.grpc.GrpcApiFixture;
 import io.serviceregistry.node.testkit.Fixtures;
+import io.serviceregistry.node.testkit.ManualScheduler;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.ListMissingRightsRequest;
 import java.time.Duration;
@@ -40,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the xDS protocol through a gRPC server. */
-class XdsServerTest {
+class XdsServerIntegrationTest {
     private GrpcApiFixture fixture;
     private int probes;
 
@@ -164,17 +167,18 @@ class XdsServerTest {
         fixture.applyAsOperator(IntStream.range(1, XdsRequest.MAX_NAMES)
                 .mapToObj(i -> register("s" + i + "/1"))
                 .toArray(Command[]::new));
-        TestXdsClient envoy = client().subscribe(CDS);
-        assertThat(names(envoy.accept(CDS))).hasSize(XdsRequest.MAX_NAMES);
+        XdsCounters counters = new XdsCounters(fixture.clock);
+        FairPushQueue pushes = new FairPushQueue(1, fixture.clock, new ManualScheduler(fixture.clock));
+        XdsWildcard wildcard = new XdsWildcard(new XdsClientInfo("envoy", "default", ""), counters, pushes);
+        assertThat(wildcard.services(unrestrictedView())).hasSize(XdsRequest.MAX_NAMES);
 
         fixture.applyAsOperator(register("a/1"), register("b/1"), Fixtures.deregister("s1/1", 0));
 
-        assertThat(names(envoy.next(CDS)))
+        assertThat(wildcard.services(unrestrictedView()))
                 .hasSize(XdsRequest.MAX_NAMES)
                 .contains("a", "s999")
                 .doesNotContain("b", "s1");
-        assertThat(fixture.xds.counters().omissions(XdsOmission.TOO_MANY_SERVICES))
-                .isPositive();
+        assertThat(counters.omissions(XdsOmission.TOO_MANY_SERVICES)).isEqualTo(1);
     }
 
     @Test
@@ -378,6 +382,11 @@ class XdsServerTest {
                     .until(() -> addresses(other.accept(EDS)).contains(address));
         }
         client.subscribe(LDS, "probe" + probes++).accept(LDS);
+    }
+
+    private AuthorizedReadView unrestrictedView() {
+        return new AuthorizedReadView(
+                fixture.log.views().current(), OptionalLong.empty(), new Permissions(true, List.of()));
     }
 
     private TestXdsClient client() {
