@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.template;
 
+import io.serviceregistry.cli.text.ProxyConfigHost;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.grpc.EndpointUri;

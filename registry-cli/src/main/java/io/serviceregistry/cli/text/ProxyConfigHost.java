@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.template;
+package io.serviceregistry.cli.text;
 
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  *
  * @param text a host name, an IPv4 address, or an IPv6 address in the form of RFC 5952 without brackets
  */
-record ProxyConfigHost(String text, boolean isIp) {
+public record ProxyConfigHost(String text, boolean isIp) {
     private static final int MAX_NAME = 253;
     private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]{0,62}");
     /** Matches a numeric label. libc parses 127.1, 010.0.0.1 and 0x7f000001 as addresses, and other resolvers parse them differently. */
@@ -25,7 +25,7 @@ record ProxyConfigHost(String text, boolean isIp) {
     private static final Pattern IPV6 = Pattern.compile("[0-9a-f:]*:([0-9a-f]*|" + IPV4 + ')');
 
     /** Normalises a lower-case host without a DNS lookup. Returns empty if a proxy cannot connect to it. */
-    static Optional<ProxyConfigHost> parse(String host) {
+    public static Optional<ProxyConfigHost> parse(String host) {
         if (IPV4.matcher(host).matches() || IPV6.matcher(host).matches()) {
             return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(withoutDottedSuffix(host)))
                     .filter(ProxyConfigHost::isUnicast)
@@ -39,7 +39,7 @@ record ProxyConfigHost(String text, boolean isIp) {
         return valid ? Optional.of(new ProxyConfigHost(host, false)) : Optional.empty();
     }
 
-    String withPort(int port) {
+    public String withPort(int port) {
         return (text.contains(":") ? '[' + text + ']' : text) + ':' + port;
     }
 
