@@ -149,6 +149,12 @@
           <artifactId>awaitility</artifactId>
           <scope>test</scope>
         </dependency>
+        <!-- Envoy's schema and validation rules. It repeats classes of proto-google-common-protos, so it must come later. -->
+        <dependency>
+          <groupId>io.envoyproxy.controlplane</groupId>
+          <artifactId>api</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -25,6 +25,7 @@ final class HelpExamples {
         discover payments --zone eu-1
         watch payments
         template pay.mustache:pay.conf --reload "nginx -s reload"
+        xds bootstrap --client java --zone eu-1 --out xds.json
         services --ns shop
         namespaces
         instance payments p1

@@ -44,6 +44,8 @@ import io.serviceregistry.cli.command.lock.ListLocksCliCommand;
 import io.serviceregistry.cli.command.lock.LockCliCommand;
 import io.serviceregistry.cli.command.lock.SessionCliCommand;
 import io.serviceregistry.cli.command.option.DurationConverter;
+import io.serviceregistry.cli.command.xds.XdsBootstrapCommand;
+import io.serviceregistry.cli.command.xds.XdsCommand;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import java.time.Duration;
 import java.util.Arrays;
@@ -131,6 +133,7 @@ public final class RegistryCtl extends CommandGroup {
                 new LazySubcommand(new DiscoverCliCommand()),
                 new LazySubcommand(new WatchCliCommand()),
                 new LazySubcommand(new TemplateCliCommand()),
+                new LazySubcommand(new XdsCommand(), new XdsBootstrapCommand()),
                 new LazySubcommand(new ListServicesCliCommand()),
                 new LazySubcommand(new ListNamespacesCliCommand()),
                 new LazySubcommand(new ShowInstanceCliCommand()),

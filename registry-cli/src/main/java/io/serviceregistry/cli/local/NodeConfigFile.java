@@ -32,7 +32,7 @@ final class NodeConfigFile {
         }
         return Stream.of(OptionalNodeApi.values())
                 .map(api -> api.key() + ": {enabled: true, port: " + api.port(node) + "}\n")
-                .collect(Collectors.joining("", "", "kv: {enabled: true}\n"));
+                .collect(Collectors.joining("", "", "kv: {enabled: true}\nxds: {enabled: true}\n"));
     }
 
     /** Returns a node's base configuration as YAML: the member list shared by all nodes, then the node's own settings. */

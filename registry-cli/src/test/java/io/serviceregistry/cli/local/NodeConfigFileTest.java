@@ -45,6 +45,7 @@ class NodeConfigFileTest {
                 consul: {enabled: true, port: 8512}
                 eureka: {enabled: true, port: 8772}
                 kv: {enabled: true}
+                xds: {enabled: true}
                 """);
     }
 

@@ -27,6 +27,13 @@ public record CliCredentials(
         return text == null ? client : client.token(() -> text);
     }
 
+    /** Returns whether these credentials include a token or a client certificate. */
+    public boolean identifiesCaller() {
+        return tokenFile != null
+                || token != null
+                || (tls != null && tls.certificate().isPresent());
+    }
+
     /** Returns a description that omits the token. */
     @Override
     public String toString() {

@@ -73,6 +73,21 @@ public final class CredentialsResolver {
         return choose(context::variable, Optional.empty(), false);
     }
 
+    /**
+     * Returns the credentials for the configuration of another program. The CA is that of {@link #forDefaultNodes}. The token and the
+     * client certificate come only from the options, because the environment and the local cluster hold those of the operator.
+     */
+    public CliCredentials forAnotherProgram() {
+        CliCredentials own = forDefaultNodes();
+        ClientTls tls = own.tls();
+        if (tls != null && session.options().cert().isEmpty()) {
+            tls = tls.roots().map(ClientTls::trusting).orElseGet(ClientTls::trustingJvmRoots);
+        }
+        return session.options().tokenFile().isPresent()
+                ? new CliCredentials(tls, own.tokenFile(), own.token())
+                : new CliCredentials(tls, null, null);
+    }
+
     /** Returns the credentials from the options or the environment, packaged for a {@code registryctl} that runs in a container. */
     public ContainerCredentials forContainer() {
         CliCredentials explicit = explicit();

@@ -15,9 +15,11 @@ import java.util.stream.Stream;
  * Converts xDS messages from and to JSON with Envoy's official classes, and checks them against Envoy's validation rules. The classes are
  * found by name, as Envoy finds the type of a resource.
  */
-final class EnvoySchema {
+public final class EnvoySchema {
     private static final String REQUEST = "envoy.service.discovery.v3.DiscoveryRequest";
     private static final String RESPONSE = "envoy.service.discovery.v3.DiscoveryResponse";
+    private static final String BOOTSTRAP = "envoy.config.bootstrap.v3.Bootstrap";
+    private static final String UPSTREAM_TLS = "envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext";
     private static final List<String> PACKED_TYPES = List.of(
             "envoy.config.listener.v3.Listener",
             "envoy.config.route.v3.RouteConfiguration",
@@ -60,6 +62,17 @@ final class EnvoySchema {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
+    }
+
+    /** Fails if a bootstrap file in JSON has an unknown field or violates a validation rule. */
+    public static void checkBootstrap(String json) throws IOException {
+        Message.Builder bootstrap = prototype(BOOTSTRAP).newBuilderForType();
+        JsonFormat.TypeRegistry types = JsonFormat.TypeRegistry.newBuilder()
+                .add(roots())
+                .add(prototype(UPSTREAM_TLS).getDescriptorForType())
+                .build();
+        JsonFormat.parser().usingTypeRegistry(types).merge(json, bootstrap);
+        validate(bootstrap.build());
     }
 
     private static void validate(Message message) throws IOException {

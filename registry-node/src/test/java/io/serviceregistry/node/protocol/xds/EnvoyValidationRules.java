@@ -1,9 +1,11 @@
 package io.serviceregistry.node.protocol.xds;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
+import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.UInt32Value;
 import java.util.LinkedHashMap;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Applies the protoc-gen-validate rules that Envoy's schema declares as options. Its Java library has these rules, but no generated
@@ -60,14 +63,18 @@ final class EnvoyValidationRules {
             case "required", "ignore_empty", "strict" -> true;
             case "min_len", "min_items" -> size(value) >= number(argument);
             case "max_len", "max_items", "max_pairs" -> size(value) <= number(argument);
+            case "max_bytes" -> ByteString.copyFromUtf8((String) value).size() <= number(argument);
+            case "gt" -> number(value) > number(argument);
+            case "not_in" -> ((List<?>) argument).stream().noneMatch(each -> number(each) == number(value));
             case "gte" -> number(value) >= number(argument);
             case "lte" -> number(value) <= number(argument);
             case "defined_only" ->
                 field.getEnumType().findValueByNumber(((EnumValueDescriptor) value).getNumber()) != null;
-            // Visible ASCII satisfies the rule for header values, whether or not it is strict.
+            // These subsets of ASCII satisfy the rules for header values and names, whether or not they are strict.
             case "well_known_regex" ->
                 value.equals("")
-                        || (argument.toString().equals("HTTP_HEADER_VALUE") && ((String) value).matches("[!-~]*"));
+                        || (argument.toString().equals("HTTP_HEADER_VALUE") && ((String) value).matches("[ -~]*"))
+                        || (argument.toString().equals("HTTP_HEADER_NAME") && ((String) value).matches("[a-z-]+"));
             case "items" -> {
                 ((List<?>) value).forEach(item -> check(field, item, (Message) argument));
                 yield true;
@@ -92,10 +99,19 @@ final class EnvoyValidationRules {
     }
 
     private static int size(Object value) {
+        if (value instanceof ByteString bytes) {
+            return bytes.size();
+        }
         return value instanceof List<?> list ? list.size() : ((String) value).length();
     }
 
     private static long number(Object value) {
+        if (value instanceof Duration duration) {
+            return TimeUnit.SECONDS.toNanos(duration.getSeconds()) + duration.getNanos();
+        }
+        if (value instanceof EnumValueDescriptor constant) {
+            return constant.getNumber();
+        }
         Object plain = value instanceof UInt32Value wrapper ? wrapper.getValue() : value;
         return plain instanceof Integer unsigned ? Integer.toUnsignedLong(unsigned) : (Long) plain;
     }
