@@ -10,6 +10,7 @@ import io.serviceregistry.bench.benchmark.security.SecurityBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.size.SizeBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.visibility.VisibilityCommand;
 import io.serviceregistry.bench.benchmark.watch.WatchBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.watch.XdsBenchmarkCommand;
 import io.serviceregistry.bench.robustness.checker.CheckHistoryCommand;
 import io.serviceregistry.bench.robustness.scenario.FaultsCommand;
 import picocli.CommandLine;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Command;
             ProfileCommand.class,
             FaultsCommand.class,
             WatchBenchmarkCommand.class,
+            XdsBenchmarkCommand.class,
             VisibilityCommand.class,
             SizeBenchmarkCommand.class,
             HealthCheckBenchmarkCommand.class,

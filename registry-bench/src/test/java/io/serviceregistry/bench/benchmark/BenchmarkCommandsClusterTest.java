@@ -25,6 +25,17 @@ class BenchmarkCommandsClusterTest {
         assertThat(run("size --instances 25 --heap 256m --rate 20")).containsPattern("changes that failed: 0.00");
     }
 
+    @Test
+    void watchReportsWhenTheLastWatchHasAChange() {
+        assertThat(run("watch --watches 5 --instances 3 --warm-up 1 --changes 4"))
+                .contains("last watch notified, p99");
+    }
+
+    @Test
+    void xdsReportsWhenTheLastClientHasAChange() {
+        assertThat(run("xds --clients 5 --instances 3 --warm-up 1 --changes 8")).contains("last client notified, p99");
+    }
+
     private static String run(String arguments) {
         StringWriter output = new StringWriter();
         System.setProperty("registry-bench.checkout", "..");

@@ -1,4 +1,4 @@
-/** Benchmark of watch fan-out: the cost and notification latency of many watches of one service on one node. */
+/** Benchmarks of fan-out: the cost and notification latency of many watches or xDS clients of one service on one node. */
 @NullMarked
 package io.serviceregistry.bench.benchmark.watch;
 
