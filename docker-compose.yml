@@ -3,12 +3,13 @@
 #   docker compose up --build                                           three nodes: 127.0.0.1:7401, 7402, 7403
 #   docker compose --env-file cluster-config/docker/five.env up --build  five nodes, as a separate project
 #   docker compose --profile demo up --build                            plus example services
+#   docker compose --profile mesh up --build                            plus a gRPC client that uses xDS, and a periodic drain
 #   docker compose --profile agent up --build                           plus a plain nginx, registered and checked by an agent
 #   docker compose --profile observe up --build                         plus Prometheus on 9090, Grafana on 3000
 #
 # Works with docker compose, and with docker-compose 1.29 or later.
 #
-#   JRE_IMAGE, BUILD_IMAGE  override the base images
+#   JRE_IMAGE, BUILD_IMAGE  override the base images; NODEJS_IMAGE does so for the xDS client
 #   PREBUILT=1              use the jars from `mvn -Dquick package` instead of building with Maven in a container
 #   PORTS=17                publish the nodes at 17401, 17501 and so on instead of 7401, 7501
 #   CLUSTER=five            the configuration of five nodes; set by five.env, together with the profile
@@ -51,6 +52,8 @@ x-environment: &environment
   REGISTRY_ADDRESSES: n1:7401,n2:7402,n3:7403
   # A node that returns with an empty volume is replaced while a majority of the nodes runs.
   REGISTRY_MEMBERSHIP_AUTO_REPLACE: "true"
+  # For the profile mesh. A profile cannot change the settings of the nodes.
+  REGISTRY_XDS_ENABLED: "true"
 
 x-healthcheck: &healthcheck
   interval: 5s
@@ -64,10 +67,19 @@ x-example: &example
   profiles: [demo]
   restart: unless-stopped
   mem_limit: 256m
-  depends_on:
+  depends_on: &healthy-nodes
     n1: { condition: service_healthy }
     n2: { condition: service_healthy }
     n3: { condition: service_healthy }
+
+x-registryctl: &registryctl
+  <<: *confined
+  image: service-registry:${IMAGE_TAG:-local}
+  profiles: [mesh]
+  mem_limit: 256m
+  environment: *environment
+  healthcheck: { disable: true }
+  depends_on: *healthy-nodes
 
 services:
   n1:
@@ -112,16 +124,47 @@ services:
 
   payment-1:
     <<: *example
+    profiles: [demo, mesh]
     build: { <<: *build, target: example }
     command: [payment, --id, p1, --host, payment-1, --registry, "n1:7401,n2:7402,n3:7403"]
 
   payment-2:
     <<: *example
+    profiles: [demo, mesh]
     command: [payment, --id, p2, --host, payment-2, --registry, "n1:7401,n2:7402,n3:7403"]
 
   order:
     <<: *example
     command: [order, --registry, "n1:7401,n2:7402,n3:7403"]
+
+  # Runs once at each `up`. The volume is mounted at the only directory of the image that its user owns.
+  xds-bootstrap:
+    <<: *registryctl
+    entrypoint: [registryctl, xds, bootstrap, --client, node, --out, /var/lib/registry/bootstrap.json, --force]
+    volumes: ["xds:/var/lib/registry"]
+
+  # A Node.js program without any code of the registry. It calls xds:///payment, and prints which instances responded.
+  xds-client:
+    <<: *confined
+    image: service-registry-xds-client:${IMAGE_TAG:-local}
+    build:
+      context: .
+      dockerfile: registry-client/examples/xds/Dockerfile
+      args:
+        NODEJS_IMAGE: ${NODEJS_IMAGE:-node:22-slim}
+    profiles: [mesh]
+    restart: unless-stopped
+    mem_limit: 256m
+    environment: { GRPC_XDS_BOOTSTRAP: /xds/bootstrap.json }
+    volumes: ["xds:/xds:ro"]
+    depends_on:
+      xds-bootstrap: { condition: service_completed_successfully }
+
+  # Drains the instance p1 for 10 s, about every 20 s.
+  xds-drain:
+    <<: *registryctl
+    restart: unless-stopped
+    entrypoint: [bash, -c, "trap exit TERM; while :; do sleep 20 & wait; registryctl drain payment p1 --for 10s; done"]
 
   nginx:
     image: ${NGINX_IMAGE:-nginx:1.28}
@@ -185,5 +228,6 @@ volumes:
   n3:
   n4:
   n5:
+  xds:
   prometheus:
   grafana:

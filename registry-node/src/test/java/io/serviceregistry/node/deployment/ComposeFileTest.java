@@ -87,7 +87,7 @@ class ComposeFileTest {
         }
 
         assertThat(builds.get("service-registry:${IMAGE_TAG:-local}"))
-                .containsExactly(true, false, false, false, false);
+                .containsExactly(true, false, false, false, false, false, false);
         assertThat(builds.get("service-registry-example:${IMAGE_TAG:-local}")).containsExactly(true, false, false);
     }
 
