@@ -101,6 +101,16 @@
       </dependencies>
     </profile>
     <profile>
+      <id>xds</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.grpc</groupId>
+          <artifactId>grpc-xds</artifactId>
+          <version>1.85.1</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <id>libraries</id>
       <!-- The order matters: Maven picks the first declared versions, and consul-client has the newest Jackson and
            Guava. -->

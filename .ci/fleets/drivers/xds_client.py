@@ -1,0 +1,23 @@
+"""Calls services through grpcio, which shares its xDS client with C++. xds.py describes the commands."""
+import functools
+import sys
+
+import grpc
+
+
+@functools.cache
+def channel(name: str) -> grpc.Channel:
+    return grpc.insecure_channel(f"xds:///{name}")
+
+
+def call(name: str, deadline_seconds: int) -> str:
+    try:
+        return channel(name).unary_unary("/fleets.Backend/Identify")(b"", timeout=deadline_seconds).decode()
+    except grpc.RpcError as error:
+        print(f"{name}: {error.code().name}: {error.details()}", file=sys.stderr, flush=True)
+        return error.code().name
+
+
+for line in sys.stdin:
+    target, count, deadline = line.split()
+    print("ok", *(call(target, int(deadline)) for _ in range(int(count))), flush=True)
