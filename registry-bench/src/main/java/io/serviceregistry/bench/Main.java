@@ -8,6 +8,7 @@ import io.serviceregistry.bench.benchmark.load.LoadCommand;
 import io.serviceregistry.bench.benchmark.profile.ProfileCommand;
 import io.serviceregistry.bench.benchmark.security.SecurityBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.size.SizeBenchmarkCommand;
+import io.serviceregistry.bench.benchmark.visibility.KubernetesBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.visibility.VisibilityCommand;
 import io.serviceregistry.bench.benchmark.watch.WatchBenchmarkCommand;
 import io.serviceregistry.bench.benchmark.watch.XdsBenchmarkCommand;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
             WatchBenchmarkCommand.class,
             XdsBenchmarkCommand.class,
             VisibilityCommand.class,
+            KubernetesBenchmarkCommand.class,
             SizeBenchmarkCommand.class,
             HealthCheckBenchmarkCommand.class,
             SecurityBenchmarkCommand.class,

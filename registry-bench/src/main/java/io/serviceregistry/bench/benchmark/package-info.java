@@ -1,4 +1,4 @@
-/** The benchmark commands, one per subpackage, with their common base class and options. */
+/** The benchmark commands, grouped into subpackages by topic, with their common base class and options. */
 @NullMarked
 package io.serviceregistry.bench.benchmark;
 

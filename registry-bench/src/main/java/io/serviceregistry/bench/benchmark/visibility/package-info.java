@@ -1,5 +1,6 @@
 /**
- * Benchmark of propagation latency: the time from a registration call, or a lease expiry, until watches and reads on each node reflect it.
+ * Benchmarks of propagation latency: the time from a registration call, a lease expiry or the readiness of a Kubernetes pod until watches
+ * and reads on each node reflect it.
  *
  * <p>The writer, watches and readers run in one process and share one monotonic clock, so their timestamps are comparable. Calls are made
  * at a fixed rate far below the registry's capacity, so the results do not include queueing.
