@@ -50,11 +50,12 @@ def soon(attempt):
             time.sleep(0.2)
 
 
-def call(url, method="GET", body=None):
+def call(url, method="GET", body=None, headers=None, tls=None):
     data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
-    headers = {"Accept": "application/json", "Content-Type": "application/json"}
+    headers = {"Accept": "application/json", "Content-Type": "application/json", **(headers or {})}
+    request = urllib.request.Request(url, data, headers, method=method)
     try:
-        with urllib.request.urlopen(urllib.request.Request(url, data, headers, method=method), timeout=30) as answer:
+        with urllib.request.urlopen(request, timeout=30, context=tls) as answer:
             return answer.read().decode()
     except urllib.error.HTTPError as error:
         raise Failure(f"{method} {url}: {error.code} {error.read().decode()}") from None
