@@ -74,6 +74,7 @@ public final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         caller.disableAutoRequest();
         caller.setOnReadyHandler(stream::sendCompleted);
         caller.setOnCancelHandler(stream::close);
+        caller.setOnCloseHandler(stream::close); // gRPC itself closes a call whose request it cannot parse
         caller.request(MAX_OUTSTANDING);
         all.add(stream);
         return stream;

@@ -188,6 +188,13 @@ class KeepAliveStreamTest {
         assertThat(caller.completed).isFalse();
     }
 
+    @Test
+    void aStreamThatGrpcHasClosedIsNoLongerTracked() {
+        caller.onClose.run();
+        streams.closeAll(AdmissionControl.stopping());
+        assertThat(caller.error).isNull();
+    }
+
     private StreamObserver<KeepAliveRequest> open() {
         return open(caller);
     }

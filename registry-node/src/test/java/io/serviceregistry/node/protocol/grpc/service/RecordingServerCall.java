@@ -18,6 +18,7 @@ final class RecordingServerCall<R> extends ServerCallStreamObserver<R> {
 
     Runnable onReady = () -> {};
     Runnable onCancel = () -> {};
+    Runnable onClose = () -> {};
 
     @Override
     public boolean isCancelled() {
@@ -27,6 +28,11 @@ final class RecordingServerCall<R> extends ServerCallStreamObserver<R> {
     @Override
     public void setOnCancelHandler(Runnable handler) {
         onCancel = handler;
+    }
+
+    @Override
+    public void setOnCloseHandler(Runnable handler) {
+        onClose = handler;
     }
 
     @Override
