@@ -37,6 +37,7 @@ public interface BidiStreamMethod {
         /** Called after the client's last request. */
         void onHalfClose();
 
-        void onCancel();
+        /** Called last, whether the client cancelled the call or the server closed it. gRPC itself closes a call whose request it cannot read. */
+        void onClose();
     }
 }

@@ -7,6 +7,7 @@ import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.common.BidiStreamMethod;
 import io.serviceregistry.node.watch.WatchSlotOwner;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +52,11 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
             XdsMessageReader message = new XdsMessageReader(encoded);
             XdsRequest request = XdsRequest.parse(message);
             if (hadRequest) {
-                post(() -> apply(request));
+                Runnable releaseRequest = server.reserveRequest(request);
+                server.execute(() -> {
+                    releaseRequest.run();
+                    run(() -> apply(request));
+                });
             } else {
                 hadRequest = true;
                 admit(message.message(XdsField.REQUEST_NODE), request);
@@ -73,7 +78,7 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
     }
 
     @Override
-    public void onCancel() {
+    public void onClose() {
         post(this::release);
     }
 
@@ -89,6 +94,9 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
         }
         try {
             task.run();
+            if (memoryGranted && (stream == null || stream.isIdle() || !isReady())) {
+                releaseUnusedMemory();
+            }
             if (halfClosed && !requestPending && (stream == null || stream.isIdle())) {
                 close(null);
             }
@@ -149,8 +157,11 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
         XdsClientInfo client = XdsClientInfo.parse(node, caller.address());
         ApiCaller withToken = new ApiCaller(
                 caller.address(), caller.timeout(), caller.credentials().withFallbackToken(XdsClientInfo.token(node)));
-        var unused = server.admit(withToken, this)
+        Runnable releaseRequest = server.reserveRequest(first);
+        var unused = CompletableFuture.completedFuture(withToken)
+                .thenCompose(identified -> server.admit(identified, this))
                 .whenComplete((access, failure) -> server.execute(() -> {
+                    releaseRequest.run();
                     if (access == null) {
                         close(failure);
                     } else {

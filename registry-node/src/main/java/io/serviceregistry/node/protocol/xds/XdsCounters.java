@@ -12,9 +12,6 @@ import org.slf4j.LoggerFactory;
 public final class XdsCounters {
     private static final Logger LOG = LoggerFactory.getLogger(XdsServer.class);
 
-    /** Maximum number of characters of a client's error message that are logged. */
-    private static final int MAX_REJECTION_LENGTH = 1_000;
-
     private final LongAdder streams = new LongAdder();
     private final LongAdder responses = new LongAdder();
     private final LongAdder sentBytes = new LongAdder();
@@ -60,9 +57,8 @@ public final class XdsCounters {
 
     void onNack(XdsClientInfo client, XdsResourceType type, String reason) {
         nacks.increment();
-        String shown = reason.substring(0, Math.min(reason.length(), MAX_REJECTION_LENGTH));
         nackLog.warn("xDS client " + client.label() + " rejected a response of type " + type.message() + " (NACK): "
-                + MessageEscaper.escapeMessage(shown));
+                + MessageEscaper.escapeMessage(reason));
     }
 
     /** Records that {@code count} names or instances were omitted. {@code subject} describes the first of them. */

@@ -19,6 +19,9 @@ record XdsRequest(XdsResourceType type, Set<String> names, String nonce, Optiona
     /** The limit for a stream with a wildcard. Envoy subscribes to new clusters before it drops those that were removed. */
     static final int MAX_NAMES_WITH_WILDCARD = 2 * MAX_NAMES;
 
+    /** Maximum number of characters that are retained of a nonce, and of a client's error message. */
+    private static final int MAX_TEXT_LENGTH = 1_000;
+
     /** Parses a request, or throws {@link FieldValidationException} if it is malformed. */
     static XdsRequest parse(XdsMessageReader request) {
         return new XdsRequest(
@@ -26,7 +29,11 @@ record XdsRequest(XdsResourceType type, Set<String> names, String nonce, Optiona
                 request.repeated(XdsField.REQUEST_NAMES, MAX_NAMES_WITH_WILDCARD).stream()
                         .map(name -> name.asString(XdsField.REQUEST_NAMES))
                         .collect(Collectors.toSet()),
-                request.string(XdsField.REQUEST_NONCE),
-                request.find(XdsField.REQUEST_ERROR).map(status -> status.string(XdsField.STATUS_MESSAGE)));
+                truncate(request.string(XdsField.REQUEST_NONCE)),
+                request.find(XdsField.REQUEST_ERROR).map(status -> truncate(status.string(XdsField.STATUS_MESSAGE))));
+    }
+
+    private static String truncate(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_TEXT_LENGTH));
     }
 }

@@ -3,14 +3,28 @@ package io.serviceregistry.node.protocol.xds;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.common.BoundedCache;
+import java.util.Comparator;
 import java.util.List;
 
 /** Encodes each resource once for all streams, and an endpoint list once per push interval. Confined to the xDS thread. */
 final class XdsResourceCache {
     private static final int ENTRY_BYTES = 300;
 
-    /** The zone is empty unless the resource depends on it. The name is its text, or the parsed name if the namespace matters. */
-    private record Key(XdsResourceType type, Object name, String zone) {}
+    /**
+     * The namespace and the zone are empty unless the resource depends on them. Comparable, so that lookups stay fast if a client chooses
+     * names with equal hash codes.
+     */
+    private record Key(XdsResourceType type, String name, String namespace, String zone) implements Comparable<Key> {
+        private static final Comparator<Key> ORDER = Comparator.comparing(Key::type)
+                .thenComparing(Key::name)
+                .thenComparing(Key::namespace)
+                .thenComparing(Key::zone);
+
+        @Override
+        public int compareTo(Key other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     private final BoundedCache<Key, XdsResource> resources;
     private final XdsEndpointEncoder endpoints;
@@ -31,7 +45,7 @@ final class XdsResourceCache {
 
     /** Returns the listener, route configuration or cluster of a name. */
     XdsResource config(XdsResourceType type, String name) {
-        return resources.get(new Key(type, name, ""), any -> true, () -> XdsConfigEncoder.encode(type, name));
+        return resources.get(new Key(type, name, "", ""), any -> true, () -> XdsConfigEncoder.encode(type, name));
     }
 
     /**
@@ -41,7 +55,9 @@ final class XdsResourceCache {
     XdsResource endpoints(XdsResourceName name, String clientZone, CatalogView view) {
         String zone = name.minInZone() == 0 ? "" : clientZone;
         return resources.getVersion(
-                new Key(XdsResourceType.ENDPOINTS, name, zone), changes.generation(name.service()), () -> {
+                new Key(XdsResourceType.ENDPOINTS, name.text(), name.service().namespace(), zone),
+                changes.generation(name.service()),
+                () -> {
                     List<InstanceView> instances = view.instancesOf(name.service());
                     pushes.chargeReads(instances.size());
                     return endpoints.encode(name, zone, instances);

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +28,7 @@ public final class XdsServer implements BidiStreamMethod {
     public static final String METHOD =
             "envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources";
 
-    /** Fractions of the heap for each of the two caches, and for the names that streams subscribe to. */
+    /** Fractions of the heap for each of the two caches, and for the names in subscriptions and in waiting requests, each. */
     private static final int CACHE_HEAP_DIVISOR = 32;
 
     private static final int SUBSCRIPTION_HEAP_DIVISOR = 8;
@@ -44,6 +45,7 @@ public final class XdsServer implements BidiStreamMethod {
     private final XdsCounters counters;
     private final int maxSubscriptionBytes;
     private final Set<XdsCall> calls = new LinkedHashSet<>();
+    private final AtomicLong requestBytes = new AtomicLong();
     private long subscriptionBytes;
     private boolean stopping;
 
@@ -129,12 +131,31 @@ public final class XdsServer implements BidiStreamMethod {
     void resizeSubscriptions(long fromBytes, long toBytes) {
         long growth = Math.max(0, toBytes - EXEMPT_BYTES) - Math.max(0, fromBytes - EXEMPT_BYTES);
         if (growth > 0 && subscriptionBytes + growth > maxSubscriptionBytes) {
-            throw new TooManyWatchesException(
-                    "xDS subscriptions use their memory limit of " + maxSubscriptionBytes
-                            + " bytes on this node: subscribe to fewer names, or give the node more heap",
-                    maxSubscriptionBytes);
+            throw memoryExhausted("subscriptions");
         }
         subscriptionBytes += growth;
+    }
+
+    /**
+     * Counts the heap of a parsed request while it waits for admission or for the xDS thread. May be called from any thread.
+     *
+     * @return a task that releases the memory, and must run once
+     * @throws TooManyWatchesException if too many large requests are waiting
+     */
+    Runnable reserveRequest(XdsRequest request) {
+        long bytes = Math.max(0, XdsSubscription.estimatedBytes(request.names()) - EXEMPT_BYTES);
+        if (bytes > 0 && requestBytes.addAndGet(bytes) > maxSubscriptionBytes) {
+            requestBytes.addAndGet(-bytes);
+            throw memoryExhausted("requests");
+        }
+        return () -> requestBytes.addAndGet(-bytes);
+    }
+
+    private TooManyWatchesException memoryExhausted(String user) {
+        return new TooManyWatchesException(
+                "xDS " + user + " use their memory limit of " + maxSubscriptionBytes
+                        + " bytes on this node: subscribe to fewer names, or give the node more heap",
+                maxSubscriptionBytes);
     }
 
     /** Closes the streams whose credentials have expired, or all if the node has stopped serving. */

@@ -226,6 +226,8 @@ class XdsServerIntegrationTest {
                 "request: malformed Protobuf",
                 TestXdsClient.wildcardRequest().concat(ByteString.fromHex("1a01ff")),
                 "resource_names: invalid UTF-8",
+                ByteString.fromHex("7b".repeat(100_000)), // nested groups
+                "request: malformed Protobuf",
                 ByteString.EMPTY,
                 "type_url: \"\" (expected: the type URL of a v3 Listener",
                 EnvoySchema.request("{\"type_url\": \"type.googleapis.com/envoy.api.v2.Cluster\"}"),

@@ -35,7 +35,8 @@ public record BidiStreamGrpcService(BidiStreamMethod method) implements Bindable
         BidiStreamMethod.Listener listener = method.open(
                 CallerContext.forStreamStart(), ResponseMemoryInterceptor.reservation(), new GrpcCall(call));
         call.setOnReadyHandler(listener::onReady);
-        call.setOnCancelHandler(listener::onCancel);
+        call.setOnCancelHandler(listener::onClose);
+        call.setOnCloseHandler(listener::onClose);
         return new StreamObserver<>() {
             @Override
             public void onNext(ByteString request) {
