@@ -1,8 +1,10 @@
 package io.serviceregistry.cli.kubernetes.api;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -38,7 +40,18 @@ import org.jspecify.annotations.Nullable;
  * response throws {@link KubeStatusException}. An interrupt throws {@link InterruptedIOException}, and the interrupt status is preserved.
  */
 public final class KubeApiClient {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /**
+     * Accepts what the API server accepts. A user can store very long or deeply nested keys in {@code managedFields}, and with Jackson's
+     * default limits one such object would make every list fail. The keys are not cached, because the cache would retain them.
+     */
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNameLength(DeadlineBodyStream.MAX_OBJECT_BYTES)
+                    .maxNestingDepth(20_000) // the API server accepts 10,000 levels
+                    .build())
+            .build());
+
     private static final int PAGE_SIZE = 500;
 
     /** A complete list, and the resource version from which a watch continues it. */

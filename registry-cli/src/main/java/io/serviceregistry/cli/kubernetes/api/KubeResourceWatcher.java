@@ -83,13 +83,17 @@ public final class KubeResourceWatcher implements Runnable {
 
     /** Lists once and then watches. Returns true if that lasted until the next list is due. */
     private boolean attempt() {
+        boolean listed = false;
         try {
             KubeApiClient.Listing listing = api.list(resource, namespace, "", listener::skipped);
             cache.replace(resource, namespace, listing.objects());
             resourceVersion = listing.resourceVersion();
+            listed = true;
             return watchUntil(clock.monotonicNanos() + timing.relistInterval().toNanos());
         } catch (IOException e) {
-            boolean expired = e instanceof KubeStatusException status && status.code() == KubeStatusException.GONE;
+            // An expired watch is routine. An expired continue token is a failure, because the list may never complete.
+            boolean expired =
+                    listed && e instanceof KubeStatusException status && status.code() == KubeStatusException.GONE;
             if (!expired && !Thread.currentThread().isInterrupted()) {
                 listener.disconnected("cannot read " + resource.kind() + 's'
                         + (namespace.isEmpty() ? "" : " in " + namespace) + ": " + e.getMessage());

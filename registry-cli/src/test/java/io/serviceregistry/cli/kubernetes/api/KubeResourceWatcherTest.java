@@ -72,6 +72,7 @@ class KubeResourceWatcherTest {
         String start = "{'kind':'ServiceList','metadata':{'resourceVersion':'9'";
         String[][] faults = {
             {"403", "{'message':'services is forbidden'}", "403: services is forbidden"},
+            {"410", "{'message':'the continue token is too old'}", "410: the continue token is too old"},
             {"502", "<html>Bad Gateway</html>", "responded with 502"},
             {"200", "", "not a complete ServiceList"},
             {"200", "<html>Log in</html>", "not valid JSON"},
@@ -98,6 +99,19 @@ class KubeResourceWatcherTest {
         eventually(() -> assertThat(listedByName).containsOnlyKeys("a", "b", "c", "d"));
         eventually(() -> assertThat(server.lastAuthorization()).isEqualTo("Bearer second"));
         assertThat(removed).isEmpty();
+    }
+
+    @Test
+    void longAndDeeplyNestedKeysInOneObjectDoNotFailTheList() {
+        String fields = "{'f:" + "x".repeat(60_000) + "':" + "{'f:a':".repeat(9_000) + "{}" + "}".repeat(9_001);
+        server.fail(new FakeKubeApiServer.Fault(
+                uri -> uri.contains("continue="),
+                200,
+                "{'kind':'ServiceList','metadata':{'resourceVersion':'99'},'items':[{'metadata':{'namespace':'shop',"
+                        + "'name':'odd','managedFields':[{'fieldsV1':" + fields + "}]}}]}"));
+        start(NEVER, NEVER, TIMEOUT);
+
+        assertThat(listedByName).containsOnlyKeys("a", "b", "odd");
     }
 
     @Test
