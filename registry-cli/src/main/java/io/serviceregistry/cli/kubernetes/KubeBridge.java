@@ -98,7 +98,7 @@ public final class KubeBridge implements AutoCloseable {
                 new KubeObjectCache((changes, listed) -> inboxes.forEach(inbox -> inbox.changed(changes, listed)));
         for (String namespace : settings.kubeNamespaces()) {
             for (KubeResource resource : KubeResource.values()) {
-                WatcherListener listener = new WatcherListener(resource + " " + namespace);
+                WatcherListener listener = new WatcherListener(new KubeBridgeInbox.KubeWatch(resource, namespace));
                 listener.disconnected("");
                 addThread(new KubeResourceWatcher(api, resource, namespace, cache, timing, clock, listener));
             }
@@ -146,10 +146,10 @@ public final class KubeBridge implements AutoCloseable {
     }
 
     private final class WatcherListener implements KubeResourceWatcher.Listener {
-        private final String watch;
+        private final KubeBridgeInbox.KubeWatch watch;
         private final SkippedObjectLog unnamedObjects = new SkippedObjectLog(log);
 
-        WatcherListener(String watch) {
+        WatcherListener(KubeBridgeInbox.KubeWatch watch) {
             this.watch = watch;
         }
 

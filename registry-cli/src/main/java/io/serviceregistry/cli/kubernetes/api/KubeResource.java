@@ -6,6 +6,7 @@ import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeObject;
 import io.serviceregistry.cli.kubernetes.model.KubeServiceReader;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The kinds of objects that the bridge reads and writes. */
@@ -24,6 +25,11 @@ public enum KubeResource {
         this.kind = kind;
         this.group = group;
         this.plural = plural;
+    }
+
+    /** Returns true if the set contains this namespace or {@link #ALL_NAMESPACES}. */
+    public static boolean includes(Set<String> namespaces, String namespace) {
+        return namespaces.contains(ALL_NAMESPACES) || namespaces.contains(namespace);
     }
 
     String kind() {

@@ -31,6 +31,7 @@ final class EndpointSliceWriter implements CopyTarget<ExportKey, ExportedEndpoin
     private final CliClock clock;
     private final Map<KubeName, OwnedSliceView> views = new HashMap<>();
     private final Set<KubeName> aheadOfWatch = new HashSet<>();
+    private Set<String> disconnectedNamespaces = Set.of();
 
     EndpointSliceWriter(KubeApiClient api, CliClock clock) {
         this.api = api;
@@ -41,6 +42,11 @@ final class EndpointSliceWriter implements CopyTarget<ExportKey, ExportedEndpoin
     void observe(KubeName service, KubeServiceState state) {
         views.computeIfAbsent(service, any -> new OwnedSliceView()).observe(state);
         dropIfUnused(service);
+    }
+
+    /** Suspends the writes to these namespaces, because a plan from stale slices would list endpoints twice. */
+    void setDisconnected(Set<String> namespaces) {
+        disconnectedNamespaces = namespaces;
     }
 
     /** Stops relying on writes that the watch has not confirmed in time, and returns their Services. */
@@ -72,6 +78,11 @@ final class EndpointSliceWriter implements CopyTarget<ExportKey, ExportedEndpoin
     }
 
     @Override
+    public String kubeNamespace(ExportKey key) {
+        return key.service().namespace();
+    }
+
+    @Override
     public boolean isUpToDate(ExportedEndpoint copy, ExportedEndpoint original) {
         return copy.equals(original);
     }
@@ -100,6 +111,9 @@ final class EndpointSliceWriter implements CopyTarget<ExportKey, ExportedEndpoin
             throws IOException {
         for (var changes :
                 keys.stream().collect(Collectors.groupingBy(ExportKey::service)).entrySet()) {
+            if (KubeResource.includes(disconnectedNamespaces, changes.getKey().namespace())) {
+                continue; // the keys stay pending
+            }
             OwnedSliceView view = views.computeIfAbsent(changes.getKey(), any -> new OwnedSliceView());
             Map<ExportKey, ExportedEndpoint> wanted = new HashMap<>(view.endpoints());
             changes.getValue().forEach(key -> wanted.compute(key, (any, previous) -> values.get(key)));

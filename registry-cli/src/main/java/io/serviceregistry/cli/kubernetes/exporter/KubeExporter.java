@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.kubernetes.exporter;
 
 import io.serviceregistry.cli.kubernetes.api.KubeApiClient;
+import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeService;
 import io.serviceregistry.cli.kubernetes.model.KubeServiceState;
@@ -78,14 +79,15 @@ public final class KubeExporter implements CopyDirection {
         }
     }
 
-    /** Writes only while the watches of Kubernetes are current, because a plan from stale slices would list endpoints twice. */
+    /** Writes only to the Kubernetes namespaces whose watches are current. */
     @Override
     public void write(KubeBridgeInbox.Batch batch) throws IOException {
-        if (batch.kubeWatches().connected()) {
-            copier.writePending();
-            if (creator != null) {
-                creator.createMissing();
-            }
+        Set<String> disconnected = batch.kubeWatches().disconnectedNamespaces();
+        writer.setDisconnected(disconnected);
+        copier.writePending();
+        if (creator != null
+                && !KubeResource.includes(disconnected, settings.export().createNamespace())) {
+            creator.createMissing();
         }
     }
 

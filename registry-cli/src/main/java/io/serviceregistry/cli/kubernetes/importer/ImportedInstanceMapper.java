@@ -56,6 +56,11 @@ final class ImportedInstanceMapper {
                 settings.cluster() + '/' + namespace + '/' + endpointId);
     }
 
+    /** Returns the Kubernetes namespace in a result of {@link #key}. */
+    static String kubeNamespace(InstanceKey key) {
+        return key.instanceId().split("/", 3)[1];
+    }
+
     /**
      * Returns the instance for a pod name or an address, or empty if no slice lists it. If several slices do, as during a move or for a
      * dual-stack pod, the best status counts.

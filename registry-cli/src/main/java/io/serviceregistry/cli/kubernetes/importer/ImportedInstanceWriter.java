@@ -84,6 +84,11 @@ public final class ImportedInstanceWriter
     }
 
     @Override
+    public String kubeNamespace(InstanceKey key) {
+        return ImportedInstanceMapper.kubeNamespace(key);
+    }
+
+    @Override
     public boolean isUpToDate(Copy copy, InstanceSpec original) {
         return copy.spec().equals(original);
     }

@@ -1,11 +1,13 @@
 package io.serviceregistry.cli.kubernetes.sync;
 
+import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.time.CliClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,11 +67,14 @@ public final class CopyDirectionLoop implements Runnable {
     private void runRound(KubeBridgeInbox.Batch batch) {
         IncrementalCopier<?, ?, ?> copier = direction.copier();
         direction.apply(batch);
-        copier.setRelisting(batch.kubeRelisting());
+        copier.setRelisting(batch.relistingNamespaces());
         boolean connected =
                 batch.kubeWatches().connected() && batch.registryWatches().connected();
         if (!connected) {
-            copier.disconnected();
+            copier.disconnected(
+                    batch.registryWatches().connected()
+                            ? batch.kubeWatches().disconnectedNamespaces()
+                            : Set.of(KubeResource.ALL_NAMESPACES));
         }
         if (writeFailure == null || clock.monotonicNanos() - failedAtNanos >= retryDelayNanos) {
             try {

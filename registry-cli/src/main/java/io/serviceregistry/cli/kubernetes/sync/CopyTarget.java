@@ -22,6 +22,9 @@ public interface CopyTarget<K, S, T> {
     /** Returns all copies in a new map. */
     Map<K, T> copies();
 
+    /** Returns the Kubernetes namespace that the key of an original belongs to. */
+    String kubeNamespace(K key);
+
     boolean isUpToDate(T copy, S original);
 
     /** Returns true if the original of this copy may be hidden in a malformed object, so that the copy must not be removed. */

@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.kubernetes.sync;
 
+import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.time.CliClock;
 import io.serviceregistry.internal.sync.Reconciler;
 import io.serviceregistry.internal.sync.SyncInventory;
@@ -43,7 +44,7 @@ public final class IncrementalCopier<K, S, T> {
     private boolean orphanRoundNeeded = true;
     private long orphanRoundAtNanos;
     private boolean checkedSinceConnected;
-    private boolean relisting;
+    private Set<String> relistingNamespaces = Set.of();
     private int deferredRemovals;
     private int copiesAtLastCheck;
 
@@ -104,26 +105,33 @@ public final class IncrementalCopier<K, S, T> {
         orphanRoundNeeded = true;
     }
 
-    /** Records that a system is not completely read. Must be called instead of {@link #removeOrphans} for as long as that lasts. */
-    public void disconnected() {
-        List.copyOf(removalDeadlines.keySet())
+    /**
+     * Records that a system is not completely read. Must be called instead of {@link #removeOrphans} for as long as that lasts.
+     *
+     * @param kubeNamespaces the affected Kubernetes namespaces; deletions that are seen in the others still apply
+     */
+    public void disconnected(Set<String> kubeNamespaces) {
+        removalDeadlines.keySet().stream()
+                .filter(key -> isIn(kubeNamespaces, key))
+                .toList()
                 .forEach(this::forget); // the event that would bring them back may have been missed
         orphanReconciler.reset();
         checkedSinceConnected = false;
         postponeOrphanRound();
     }
 
-    /** Suspends the delayed removals and the round for orphans during a list, which may show that an endpoint has only moved. */
-    public void setRelisting(boolean inProgress) {
-        relisting = inProgress;
+    /** Suspends the round for orphans, and the delayed removals in these namespaces: a list may show that an endpoint has only moved. */
+    public void setRelisting(Set<String> kubeNamespaces) {
+        relistingNamespaces = kubeNamespaces;
     }
 
     /** Runs the round for the pending keys. */
     public void writePending() throws IOException {
         long nowNanos = clock.monotonicNanos();
         List<K> due = removalDeadlines.entrySet().stream()
-                .takeWhile(entry -> !relisting && nowNanos - entry.getValue() >= 0)
+                .takeWhile(entry -> nowNanos - entry.getValue() >= 0)
                 .map(Map.Entry::getKey)
+                .filter(key -> !isIn(relistingNamespaces, key))
                 .toList();
         due.forEach(removalDeadlines::remove);
         due.forEach(this::remove);
@@ -133,7 +141,7 @@ public final class IncrementalCopier<K, S, T> {
 
     /** Runs the round for the orphans, if there may be any. */
     public void removeOrphans() throws IOException {
-        if (relisting || !orphanRoundNeeded || clock.monotonicNanos() - orphanRoundAtNanos < 0) {
+        if (!relistingNamespaces.isEmpty() || !orphanRoundNeeded || clock.monotonicNanos() - orphanRoundAtNanos < 0) {
             return;
         }
         List<String> problems = orphanReconciler.reconcile(new OrphanRound());
@@ -166,6 +174,10 @@ public final class IncrementalCopier<K, S, T> {
     private void postponeOrphanRound() {
         orphanRoundNeeded = true;
         orphanRoundAtNanos = clock.monotonicNanos() + removalDelayNanos;
+    }
+
+    private boolean isIn(Set<String> kubeNamespaces, K key) {
+        return KubeResource.includes(kubeNamespaces, target.kubeNamespace(key));
     }
 
     private boolean isCopied(K key) {

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.kubernetes.sync;
 
 import io.serviceregistry.cli.kubernetes.api.KubeObjectCache;
+import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.kubernetes.model.KubeName;
 import io.serviceregistry.cli.kubernetes.model.KubeServiceState;
 import io.serviceregistry.client.InstanceChanges;
@@ -13,11 +14,14 @@ import io.serviceregistry.client.WatchedInstances;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +34,7 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
      *
      * @param services the new state of each changed Kubernetes Service
      * @param kubeListed true if a list contributed to {@code services}
-     * @param kubeRelisting true if a Kubernetes watch has ended, and the next one has not started yet
+     * @param relistingNamespaces the Kubernetes namespaces in which a watch has ended, and the next one has not started yet
      * @param registry the latest instances of every registry namespace that has been read
      * @param instances the registry instances that events have changed
      * @param registryListed true if a registry namespace was read anew, so that any instance may have changed
@@ -38,28 +42,35 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
     public record Batch(
             Map<KubeName, KubeServiceState> services,
             boolean kubeListed,
-            boolean kubeRelisting,
+            Set<String> relistingNamespaces,
             Map<String, WatchedInstances> registry,
             Set<InstanceKey> instances,
             boolean registryListed,
             Connections kubeWatches,
             Connections registryWatches) {}
 
-    /** Whether all watches of one system are current, and the reason of each that has failed. A watch that is starting has no reason. */
-    public record Connections(boolean connected, List<String> failures) {
-        private static Connections of(Map<String, String> disconnected) {
+    /** The namespaces of one system that have a failed or starting watch, and the reason of each failure. */
+    public record Connections(Set<String> disconnectedNamespaces, List<String> failures) {
+        private static <W> Connections of(Map<W, String> disconnected, Function<W, String> namespace) {
             return new Connections(
-                    disconnected.isEmpty(),
+                    disconnected.keySet().stream().map(namespace).collect(Collectors.toSet()),
                     disconnected.values().stream()
                             .filter(reason -> !reason.isEmpty())
                             .toList());
         }
+
+        public boolean connected() {
+            return disconnectedNamespaces.isEmpty();
+        }
     }
 
+    /** Identifies a Kubernetes watch. */
+    public record KubeWatch(KubeResource resource, String namespace) {}
+
     private final Map<String, WatchedInstances> registry = new HashMap<>();
-    private final Map<String, String> disconnectedKubeWatches = new TreeMap<>();
+    private final Map<KubeWatch, String> disconnectedKubeWatches = new LinkedHashMap<>();
     private final Map<String, String> disconnectedRegistryWatches = new TreeMap<>();
-    private final Set<String> endedKubeWatches = new HashSet<>();
+    private final Set<KubeWatch> endedKubeWatches = new HashSet<>();
     private Map<KubeName, KubeServiceState> services = new HashMap<>();
     private Set<InstanceKey> instances = new HashSet<>();
     private boolean kubeListed;
@@ -74,14 +85,14 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
     }
 
     /** Records why a Kubernetes watch is not current: null if it is, and empty if it is starting. */
-    public synchronized void setKubeWatchState(String watch, @Nullable String reason) {
+    public synchronized void setKubeWatchState(KubeWatch watch, @Nullable String reason) {
         disconnectedKubeWatches.compute(watch, (any, previous) -> reason);
         endedKubeWatches.remove(watch);
         wake();
     }
 
     /** Records that a Kubernetes watch has ended, until its state is set again. That alone does not count as a disconnection. */
-    public synchronized void kubeWatchEnded(String watch) {
+    public synchronized void kubeWatchEnded(KubeWatch watch) {
         endedKubeWatches.add(watch);
     }
 
@@ -118,12 +129,12 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
         Batch batch = new Batch(
                 services,
                 kubeListed,
-                !endedKubeWatches.isEmpty(),
+                endedKubeWatches.stream().map(KubeWatch::namespace).collect(Collectors.toSet()),
                 Map.copyOf(registry),
                 instances,
                 registryListed,
-                Connections.of(disconnectedKubeWatches),
-                Connections.of(disconnectedRegistryWatches));
+                Connections.of(disconnectedKubeWatches, KubeWatch::namespace),
+                Connections.of(disconnectedRegistryWatches, Function.identity()));
         services = new HashMap<>();
         instances = new HashSet<>();
         kubeListed = false;

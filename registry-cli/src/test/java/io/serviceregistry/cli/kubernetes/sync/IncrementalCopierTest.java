@@ -3,6 +3,7 @@ package io.serviceregistry.cli.kubernetes.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.serviceregistry.cli.kubernetes.KubeFixtures;
+import io.serviceregistry.cli.kubernetes.api.KubeResource;
 import io.serviceregistry.cli.testkit.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** Starts each test with the originals 0 to 9 and their copies. */
 class IncrementalCopierTest {
+    private static final Set<String> ALL_NAMESPACES = Set.of(KubeResource.ALL_NAMESPACES);
+
     private final ManualClock clock = new ManualClock();
     private final MapTarget target = new MapTarget();
     private final List<String> log = new ArrayList<>();
@@ -63,7 +66,7 @@ class IncrementalCopierTest {
         assertThat(target.copies).containsKey(0).doesNotContainKey(1);
 
         copier.removeAfterDelay(2);
-        copier.disconnected();
+        copier.disconnected(ALL_NAMESPACES);
         clock.sleep(Duration.ofHours(1));
         copier.writePending();
         assertThat(target.copies).containsKey(2);
@@ -74,14 +77,25 @@ class IncrementalCopierTest {
         copier.removeAfterDelay(0);
         copier.removeAfterDelay(1);
         copier.forget(2);
-        copier.setRelisting(true);
+        copier.setRelisting(ALL_NAMESPACES);
         runAfter(20);
         assertThat(target.copies).hasSize(10);
 
         copier.put(0, "up");
-        copier.setRelisting(false);
+        copier.setRelisting(Set.of());
         runAfter(0);
         assertThat(target.copies).hasSize(8).containsKey(0);
+    }
+
+    @Test
+    void aFailedNamespaceDoesNotSuspendTheSeenDeletionsOfOthers() throws IOException {
+        copier.removeAfterDelay(1);
+        copier.removeAfterDelay(2);
+        copier.setRelisting(Set.of("odd"));
+        copier.disconnected(Set.of("odd"));
+        runAfter(1);
+
+        assertThat(target.copies).hasSize(9).doesNotContainKey(2);
     }
 
     @Test
@@ -114,7 +128,7 @@ class IncrementalCopierTest {
         IntStream.range(0, 6).forEach(copier::forget);
         runAfter(1);
         runAfter(200);
-        copier.disconnected();
+        copier.disconnected(ALL_NAMESPACES);
         runAfter(1);
         runAfter(200);
 
@@ -168,6 +182,11 @@ class IncrementalCopierTest {
         public Map<Integer, String> copies() {
             touched.addAll(copies.keySet());
             return new HashMap<>(copies);
+        }
+
+        @Override
+        public String kubeNamespace(Integer key) {
+            return key % 2 == 0 ? "even" : "odd";
         }
 
         @Override
