@@ -10,6 +10,7 @@ import re
 import shutil
 import subprocess
 import time
+from base64 import b64encode
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -41,7 +42,7 @@ class Registry(Cluster):
         manual = (CHECKOUT / "docs/operations/security.md").read_text()
         manual = manual.replace("https://kubernetes.default.svc/", API_SERVER + "/").replace(POD_SECRETS, str(SECRETS))
         auth.update(re.findall(r"^ +(jwt-\S+): (\S+)$", manual, re.M))
-        super().__init__({"auth": auth, "eureka": {}, "consul": {}, "dns": {}})
+        super().__init__({"auth": auth, "consul": {}, "dns": {}})
 
     def request(self, path: str, method: str = "GET", body: Json | None = None, token: str = "") -> Json:
         headers = {"Authorization": f"Bearer {token or self.operator}"}
@@ -260,13 +261,18 @@ class Trial:
 
     def created_services(self) -> None:
         self.kubernetes.create_service("payroll", {})
-        for service in "payments", "payroll", "pay_later":
+        for service in "payroll", "pay_later":
             self.registry.register(service, "p1", "10.20.4.1")
+        eureka = {"instanceId": "p1", "app": "PAYMENTS", "hostName": "vm1.example.test", "ipAddr": "10.20.4.1"}
+        eureka_port = {"status": "UP", "port": {"$": 9000, "@enabled": "true"}, "dataCenterInfo": {"name": "MyOwn"}}
+        operator = {"Authorization": "Basic " + b64encode(f"eureka:{self.registry.operator}".encode()).decode()}
+        call("http://127.0.0.1:7501/eureka/apps/PAYMENTS", "POST", {"instance": eureka | eureka_port}, operator)
         soon(lambda: expect("payments", self.exported("payments"), {"10.20.4.1": READY}))
         for service in "payroll", "pay_later":
             self.bridge.await_log(f"Skipped Service {NAMESPACE}/{service}")
         expect("endpoints of a foreign Service", self.exported("payroll"), {})
         spec = self.kubernetes.request(f"{SERVICES}/payments")["spec"]
+        expect("ports", [(port["name"], port["port"]) for port in spec["ports"]], [("http", 9000)])
         self.registry.change("payments", "p1", "DELETE")
         soon(lambda: expect("payments", self.exported("payments"), {}))
         expect("the empty Service", self.kubernetes.request(f"{SERVICES}/payments")["spec"], spec)

@@ -63,7 +63,7 @@ final class ExportedEndpointMapper {
     List<KubePort> servicePorts(Collection<Instance> instances, Consumer<String> skipped) {
         List<KubePort> ports = new ArrayList<>();
         for (Instance instance : instances) {
-            List<Endpoint> endpoints = isExportable(instance) ? instance.spec().endpoints() : List.of();
+            List<Endpoint> endpoints = isExportable(instance) ? endpointsByAddress(instance) : List.of();
             for (int i = 0; i < endpoints.size() && ports.size() < MAX_CREATED_PORTS; i++) {
                 Endpoint endpoint = endpoints.get(i);
                 boolean unnamedPrimary = i == 0 && endpoint.name().isEmpty();
@@ -87,13 +87,15 @@ final class ExportedEndpointMapper {
     private Map<String, List<KubePort>> portsByAddress(
             KubeService service, Instance instance, Consumer<String> skipped) {
         Map<String, List<KubePort>> ports = new LinkedHashMap<>();
+        List<Endpoint> endpoints = endpointsByAddress(instance);
         boolean matched = false;
         for (KubePort port : service.ports()) {
             boolean first = port.equals(service.ports().get(0));
-            Optional<Endpoint> endpoint = instance.spec().endpoints().stream()
+            Optional<Endpoint> endpoint = endpoints.stream()
                     .filter(each -> !port.name().isEmpty() && portName(each).equals(port.name()))
                     .findFirst()
-                    .or(() -> instance.primaryEndpoint()
+                    .or(() -> endpoints.stream()
+                            .findFirst()
                             .filter(primary -> first
                                     && (port.name().isEmpty() || primary.name().isEmpty())));
             matched |= endpoint.isPresent();
@@ -105,6 +107,34 @@ final class ExportedEndpointMapper {
             skipped.accept("none of its endpoints has the name of a port of the Service");
         }
         return ports;
+    }
+
+    /**
+     * Returns the endpoints of an instance. If it has one named "ip", where the Eureka API stores the IP address, that address replaces the
+     * host name of the primary endpoint in every endpoint that has it.
+     */
+    private static List<Endpoint> endpointsByAddress(Instance instance) {
+        List<Endpoint> endpoints = instance.spec().endpoints();
+        Optional<EndpointUri> ip = endpoints.stream()
+                .filter(each -> each.name().equals("ip"))
+                .findFirst()
+                .flatMap(each -> EndpointUri.read(each.uri()));
+        Optional<String> hostName = instance.primaryEndpoint()
+                .flatMap(primary -> EndpointUri.read(primary.uri()))
+                .map(EndpointUri::host)
+                .filter(host -> CidrBlock.findAddress(host).isEmpty());
+        if (ip.isEmpty() || hostName.isEmpty()) {
+            return endpoints;
+        }
+        return endpoints.stream()
+                .map(each -> EndpointUri.read(each.uri())
+                        .filter(uri -> uri.host().equals(hostName.get()))
+                        .map(uri -> new Endpoint(
+                                each.name(),
+                                uri.scheme() + "://"
+                                        + NetUtil.toSocketAddressString(ip.get().host(), uri.port())))
+                        .orElse(each))
+                .toList();
     }
 
     /** Returns the address of an endpoint if it may be exported. The API server rejects a whole slice for one invalid address. */

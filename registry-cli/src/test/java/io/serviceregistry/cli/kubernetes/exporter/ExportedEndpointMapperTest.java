@@ -66,6 +66,20 @@ class ExportedEndpointMapperTest {
         assertThat(skipped).singleElement().asString().contains("none of its endpoints");
     }
 
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1, 192.0.2.1", "[2001:db8::1], 2001:db8::1"})
+    void aEurekaInstanceWithAHostNameIsExportedAtItsIpAddress(String host, String address) {
+        Instance instance = up(InstanceSpec.of(InstanceKey.of("orders", "o1"))
+                .withEndpoint("https", "https://vm1.example.test:8443")
+                .withEndpoint("http", "http://vm1.example.test:8080")
+                .withEndpoint("ip", "https://" + host + ":8443"));
+
+        assertThat(map(instance)).containsExactly(address + " [http=8080] ready");
+        assertThat(mapper.servicePorts(List.of(instance), skipped::add))
+                .containsExactly(new KubePort("https", 8443, "TCP", ""), new KubePort("http", 8080, "TCP", ""));
+        assertThat(skipped).isEmpty();
+    }
+
     @Test
     void aCreatedServiceHasDistinctValidPortsWithTheUnnamedPrimaryFirst() {
         InstanceSpec named = InstanceSpec.of(InstanceKey.of("orders", "o0"))
