@@ -15,6 +15,11 @@ import java.util.regex.Pattern;
 public final class KubeServiceReader {
     private static final Pattern REGISTRY_NAME = Pattern.compile("[A-Za-z0-9._-]{1,255}");
     private static final Pattern VISIBLE_WORD = Pattern.compile("[!-~]{1,128}");
+    private static final Pattern ENABLED = Pattern.compile("(?i)true|yes|on|1");
+    private static final Pattern DISABLED = Pattern.compile("(?i)false|no|off|0");
+    private static final String ANNOTATION_PREFIX = "serviceregistry.io/";
+    private static final Set<String> ANNOTATIONS =
+            Set.of(KubeMarks.IMPORT, KubeMarks.EXPORT, KubeMarks.NAME, KubeMarks.TAGS, KubeMarks.WEIGHT);
 
     // The registry's limits, less the metadata that the bridge adds. A rejected instance would also miss its status
     // changes.
@@ -56,8 +61,9 @@ public final class KubeServiceReader {
         boolean exported = isEnabled(annotations, KubeMarks.EXPORT);
         boolean created = KubeMarks.MANAGER.equals(
                 metadata.path("labels").path(KubeMarks.SERVICE_MANAGER_LABEL).asText());
+        reportUnknownKeys(annotations);
         if (!imported && !exported) {
-            return withoutAnnotations(created, false, List.of());
+            return withoutAnnotations(created, false, problems);
         }
         String renamed = KubeFields.text(annotations, KubeMarks.NAME).strip();
         KubeFields.require(
@@ -111,9 +117,17 @@ public final class KubeServiceReader {
             return false;
         }
         String value = KubeFields.text(annotations, key).strip();
-        KubeFields.require(
-                value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false"), key, value, "true or false");
-        return value.equalsIgnoreCase("true");
+        boolean enabled = ENABLED.matcher(value).matches();
+        KubeFields.require(enabled || DISABLED.matcher(value).matches(), key, value, "true or false");
+        return enabled;
+    }
+
+    private void reportUnknownKeys(JsonNode annotations) {
+        annotations.fieldNames().forEachRemaining(key -> {
+            if (key.startsWith(ANNOTATION_PREFIX) && !ANNOTATIONS.contains(key)) {
+                skip("key", key, "import, export, name, tags or weight after " + ANNOTATION_PREFIX);
+            }
+        });
     }
 
     private Set<String> tags(JsonNode annotations) {

@@ -70,11 +70,29 @@ class KubeObjectReaderFuzzTest {
 
     @Test
     void anUnclearSwitchMakesTheServiceMalformedRatherThanUnannotated() {
-        KubeService service = KubeServiceReader.read(KubeFixtures.service("web", KubeMarks.IMPORT, "yes"));
+        KubeService service = KubeServiceReader.read(KubeFixtures.service("web", KubeMarks.IMPORT, "maybe"));
 
         assertThat(service.malformed()).isTrue();
         assertThat(service.problems())
-                .containsExactly("Service shop/web: serviceregistry.io/import: 'yes' (expected: true or false)");
+                .containsExactly("Service shop/web: serviceregistry.io/import: 'maybe' (expected: true or false)");
+    }
+
+    @Test
+    void theUsualSpellingsOfASwitchAreUnderstood() {
+        Map.of("Yes", true, "on", true, "1", true, "no", false, "OFF", false, "0", false)
+                .forEach((value, imported) -> {
+                    KubeService service = KubeServiceReader.read(KubeFixtures.service("web", KubeMarks.IMPORT, value));
+
+                    assertThat(service.imported()).as(value).isEqualTo(imported);
+                    assertThat(service.malformed()).as(value).isFalse();
+                });
+    }
+
+    @Test
+    void aMisspelledAnnotationIsReported() {
+        KubeService service = KubeServiceReader.read(KubeFixtures.service("web", "serviceregistry.io/imports", "true"));
+
+        assertThat(service.problems()).singleElement().asString().contains("'serviceregistry.io/imports'");
     }
 
     @Test
