@@ -163,6 +163,7 @@ final class XdsCall implements BidiStreamMethod.Listener, WatchSlotOwner {
                 .whenComplete((access, failure) -> server.execute(() -> {
                     releaseRequest.run();
                     if (access == null) {
+                        server.counters().onStreamRejected(client, failure);
                         close(failure);
                     } else {
                         start(access, client, first);

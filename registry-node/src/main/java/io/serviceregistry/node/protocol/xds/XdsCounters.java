@@ -1,6 +1,7 @@
 package io.serviceregistry.node.protocol.xds;
 
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.RateLimitedLog;
 import io.serviceregistry.node.time.Clock;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -8,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts the activity of the xDS server since the node started, and logs omissions and rejected responses. Thread-safe. */
+/** Counts the activity of the xDS server since the node started, and logs omissions and rejections. Thread-safe. */
 public final class XdsCounters {
     private static final Logger LOG = LoggerFactory.getLogger(XdsServer.class);
 
@@ -19,10 +20,12 @@ public final class XdsCounters {
     private final AtomicLongArray omissions = new AtomicLongArray(XdsOmission.values().length);
     private final RateLimitedLog omissionLog;
     private final RateLimitedLog nackLog;
+    private final RateLimitedLog rejectionLog;
 
     XdsCounters(Clock clock) {
         this.omissionLog = new RateLimitedLog(LOG::warn, clock);
         this.nackLog = new RateLimitedLog(LOG::warn, clock);
+        this.rejectionLog = new RateLimitedLog(LOG::warn, clock);
     }
 
     /** Returns the number of open streams that have been admitted. */
@@ -59,6 +62,13 @@ public final class XdsCounters {
         nacks.increment();
         nackLog.warn("xDS client " + client.label() + " rejected a response of type " + type.message() + " (NACK): "
                 + MessageEscaper.escapeMessage(reason));
+    }
+
+    /** Logs why a stream was not admitted, because gRPC clients retry silently until their calls time out. */
+    void onStreamRejected(XdsClientInfo client, Throwable failure) {
+        Throwable cause = ApiErrors.cause(failure);
+        rejectionLog.warn("Rejected the xDS stream of client " + client.label() + ": "
+                + MessageEscaper.escapeMessage(String.valueOf(cause.getMessage())));
     }
 
     /** Records that {@code count} names or instances were omitted. {@code subject} describes the first of them. */
