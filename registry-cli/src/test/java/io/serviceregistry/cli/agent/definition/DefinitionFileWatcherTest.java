@@ -31,7 +31,8 @@ class DefinitionFileWatcherTest {
         InstanceDefinitionSet examples = new DefinitionFileWatcher(Path.of("../cluster-config/agent")).definitions();
 
         assertThat(examples.errors()).isEmpty();
-        // These files can define neither a fixed result, which comes from Docker's HEALTHCHECK, nor an alias of a Consul definition.
+        // These files can define neither a fixed result, which comes from Docker's HEALTHCHECK, nor an alias of a
+        // Consul definition.
         assertThat(CheckKind.class.getPermittedSubclasses())
                 .filteredOn(kind -> examples.instances().values().stream()
                         .flatMap(each -> each.checks().stream())
