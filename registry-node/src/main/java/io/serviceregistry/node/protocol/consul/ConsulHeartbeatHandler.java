@@ -105,8 +105,9 @@ record ConsulHeartbeatHandler(
             }
             return completedFuture(true);
         }
-        // The first output of a failing check is stored at once, because it explains the failure.
-        boolean due = (check.output().isEmpty() && status != CheckStatus.PASSING)
+        // A check's first output is stored at once, unless it is only the note of a passing heartbeat.
+        boolean passingNote = status == CheckStatus.PASSING && call.has("note");
+        boolean due = (check.output().isEmpty() && !passingNote)
                 || authorized.readView().state().timeMillis()
                                 - listing.view().instance().modifiedAtMillis()
                         >= OUTPUT_INTERVAL_MILLIS;
