@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.condition.OS;
 
 /** Runs {@code registryctl agent} as a process in its own folder, and calls its API. */
 public final class AgentProcess {
@@ -45,6 +46,10 @@ public final class AgentProcess {
                 Main.class.getName(),
                 "agent");
         java.command().addAll(options);
+        if (OS.LINUX.isCurrentOs()) {
+            // A build under nohup passes on an ignored SIGHUP, for which a JVM installs no handler.
+            java.command().addAll(0, List.of("env", "--default-signal=HUP"));
+        }
         java.environment().keySet().removeIf(name -> name.startsWith("REGISTRY_"));
         java.environment().put("REGISTRY_SECRET", "not for commands");
         process = java.directory(folder.toFile())
