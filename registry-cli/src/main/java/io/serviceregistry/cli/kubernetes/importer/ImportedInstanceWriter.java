@@ -116,7 +116,7 @@ public final class ImportedInstanceWriter
                 rejected);
     }
 
-    /** Updates the instance in place if an update can express the change, and otherwise registers it anew. */
+    /** Updates the instance in place if an update can express the change, and otherwise registers it again. */
     private CompletableFuture<Written> write(InstanceSpec spec) {
         Copy copy = copy(spec.key());
         if (copy != null

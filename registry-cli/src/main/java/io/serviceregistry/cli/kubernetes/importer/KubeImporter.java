@@ -149,7 +149,7 @@ public final class KubeImporter implements CopyDirection {
         });
     }
 
-    /** Maps one endpoint anew. If several Services of the group list it, the first by name defines the instance. */
+    /** Remaps one endpoint. If several Services of the group list it, the first by name defines the instance. */
     private void refresh(KubeService changed, String endpointId, boolean deletionSeen) {
         InstanceKey key = mapper.key(changed, endpointId);
         for (KubeServiceState state : groups.getOrDefault(Group.of(changed), Collections.emptySortedMap())

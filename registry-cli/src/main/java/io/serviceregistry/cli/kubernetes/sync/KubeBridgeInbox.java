@@ -37,7 +37,7 @@ public final class KubeBridgeInbox implements KubeObjectCache.Listener {
      * @param relistingNamespaces the Kubernetes namespaces in which a watch has ended, and the next one has not started yet
      * @param registry the latest instances of every registry namespace that has been read
      * @param instances the registry instances that events have changed
-     * @param registryListed true if a registry namespace was read anew, so that any instance may have changed
+     * @param registryListed true if a registry namespace was listed again, so that any instance may have changed
      */
     public record Batch(
             Map<KubeName, KubeServiceState> services,
