@@ -148,7 +148,8 @@ final class StateImageReader {
             case TOMBSTONE -> 20;
             case PREFIX_TOMBSTONE -> 21;
             case LOCK_DELAY -> 22;
-            case END -> 23;
+            case REMOTE -> 23;
+            case END -> 24;
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         };
     }

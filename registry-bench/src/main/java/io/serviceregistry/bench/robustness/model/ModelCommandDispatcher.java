@@ -37,6 +37,8 @@ record ModelCommandDispatcher(
                 state.limits = command.getSetKeyValueLimits();
                 yield ModelOutcomes.DONE;
             }
+            case SET_REMOTE, REMOVE_REMOTE ->
+                throw new IllegalArgumentException("the model does not support feature level 9");
             case BEGIN_TERM -> {
                 if (command.getBeginTerm().getProposerTerm() == state.term) {
                     state.startedTerm = state.term;

@@ -19,8 +19,14 @@ import java.util.function.BooleanSupplier;
  *
  * @param ageMillis an upper bound on the view's age for LOCAL reads, if known
  * @param permissions the caller's permissions in this view
+ * @param origin the cluster whose catalog the view shows
  */
-public record AuthorizedReadView(CatalogView view, OptionalLong ageMillis, Permissions permissions) {
+public record AuthorizedReadView(
+        CatalogView view, OptionalLong ageMillis, Permissions permissions, CatalogOrigin origin) {
+    /** Creates a view of the local cluster. */
+    public AuthorizedReadView(CatalogView view, OptionalLong ageMillis, Permissions permissions) {
+        this(view, ageMillis, permissions, CatalogOrigin.LOCAL);
+    }
     /** Returns a read view without an age, or throws if the view does not authorize the request. */
     public static AuthorizedReadView of(CatalogView view, AdmittedRequest ticket) {
         return new AuthorizedReadView(view, OptionalLong.empty(), ticket.require(view));

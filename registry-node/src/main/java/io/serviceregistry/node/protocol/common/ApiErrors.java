@@ -344,6 +344,7 @@ public final class ApiErrors {
                     ERROR_REASON_OVERRIDE_NOT_FOUND,
                     ERROR_REASON_GRANT_NOT_FOUND,
                     ERROR_REASON_CHECK_NOT_FOUND,
+                    ERROR_REASON_UNKNOWN_CLUSTER,
                     ERROR_REASON_MEMBER_NOT_FOUND -> new StatusMapping(Code.NOT_FOUND, false, NO_RETRY);
             case ERROR_REASON_UNAUTHENTICATED -> new StatusMapping(Code.UNAUTHENTICATED, false, NO_RETRY);
             case ERROR_REASON_PERMISSION_DENIED -> new StatusMapping(Code.PERMISSION_DENIED, false, NO_RETRY);
@@ -354,6 +355,10 @@ public final class ApiErrors {
             case ERROR_REASON_LEASE_REPLACED,
                     ERROR_REASON_LOCK_NOT_HELD,
                     ERROR_REASON_KV_DISABLED,
+                    ERROR_REASON_NAMESPACE_NOT_MIRRORED,
+                    ERROR_REASON_WRONG_CLUSTER,
+                    ERROR_REASON_REMOTE_CHECK_FAILED,
+                    ERROR_REASON_NAMESPACE_IN_USE,
                     ERROR_REASON_SERVICE_NOT_HELD,
                     ERROR_REASON_PROBE_REFUSED,
                     ERROR_REASON_MEMBERSHIP_REFUSED,
@@ -368,6 +373,7 @@ public final class ApiErrors {
                     ERROR_REASON_SESSION_FULL,
                     ERROR_REASON_KV_STORE_FULL,
                     ERROR_REASON_TOO_MANY_KEYS,
+                    ERROR_REASON_TOO_MANY_REMOTES,
                     ERROR_REASON_REGISTRY_FULL,
                     ERROR_REASON_TOO_MANY_OVERRIDES,
                     ERROR_REASON_TOO_MANY_GRANTS -> new StatusMapping(Code.RESOURCE_EXHAUSTED, false, NO_RETRY);

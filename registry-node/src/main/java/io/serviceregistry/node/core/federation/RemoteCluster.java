@@ -1,0 +1,38 @@
+package io.serviceregistry.node.core.federation;
+
+import java.util.List;
+
+/**
+ * The settings of the link to a remote cluster.
+ *
+ * @param caPem the certificates that are trusted for this remote only, or empty for the trust store of the JVM
+ * @param serverName the host name that the remote's certificates must have, or empty for the host of each address
+ * @param token the token that the remote has issued, or empty if there is none
+ * @param namespaces the mirrored namespaces, sorted
+ * @param homeNamespaces the namespaces whose home is this remote, sorted
+ * @param maxInstances the maximum number of mirrored instances, or 0 if only the node's limit applies
+ * @param priority the position in the failover order, lowest first
+ */
+public record RemoteCluster(
+        String name,
+        List<String> addresses,
+        boolean tls,
+        String caPem,
+        String serverName,
+        String token,
+        List<String> namespaces,
+        List<String> homeNamespaces,
+        int maxInstances,
+        int priority) {
+    public RemoteCluster {
+        addresses = List.copyOf(addresses);
+        namespaces = List.copyOf(namespaces);
+        homeNamespaces = List.copyOf(homeNamespaces);
+    }
+
+    /** Omits the token. */
+    @Override
+    public String toString() {
+        return "remote " + name + " at " + addresses;
+    }
+}
