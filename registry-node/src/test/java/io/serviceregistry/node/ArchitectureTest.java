@@ -65,12 +65,13 @@ class ArchitectureTest {
         lease:       core feed replication
         consistency: core replication
         watch:       core feed
+        mirror:      core feed
         replica:     core feed replication lease consistency watch
         raft:        core codec config fault net replication storage
-        api:         core feed auth config consistency net replica replication watch
+        api:         core feed auth config consistency mirror net replica replication watch
         health:      core feed api config consistency net replica replication
         membership:  core api config replication
-        protocol:    core feed api auth codec config metrics net replication watch
+        protocol:    core feed api auth codec config metrics mirror net replication watch
         sync:        core feed api config protocol
         peer:        core api codec config health membership net protocol.common replication
         datadir:     core codec config fault membership net peer raft replication storage

@@ -43,6 +43,7 @@ import io.serviceregistry.node.membership.RaftTopology;
 import io.serviceregistry.node.membership.address.AddressBook;
 import io.serviceregistry.node.membership.address.AddressGossip;
 import io.serviceregistry.node.membership.address.GossipedTopology;
+import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.PortQuotas;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ListenerSettings;
@@ -71,6 +72,7 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -104,6 +106,7 @@ final class NodeComponents {
     final Clock clock;
     final PortQuotas quotas;
     final ConsistentViewProvider reads;
+    final MirrorSet mirrors;
     private final MembershipChanger control;
     final LocalMembership membership;
 
@@ -130,6 +133,7 @@ final class NodeComponents {
         ReplicaThreads replicaThreads = threads.forReplica();
         ReplicaState state = new ReplicaState(settings, replicaThreads, this::onConsistencyResult);
         ViewPublisher views = state.views();
+        this.mirrors = new MirrorSet(Duration.ofSeconds(30), clock);
         this.quarantine = new Quarantine(
                 views,
                 divergence -> WatchOperations.onConsistencyCheck(state.watches(), divergence),

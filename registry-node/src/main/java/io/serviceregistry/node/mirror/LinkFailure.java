@@ -1,0 +1,19 @@
+package io.serviceregistry.node.mirror;
+
+/**
+ * The reason why a node cannot read from a remote cluster.
+ *
+ * @param message the cause and the remedy. It contains no secret and no unchecked text from the remote
+ */
+public record LinkFailure(Kind kind, String message) {
+    /** The kinds of failure, named as in {@code registry.v1.MirrorError}. */
+    public enum Kind {
+        UNREACHABLE,
+        TLS,
+        UNAUTHENTICATED,
+        PERMISSION_DENIED,
+        TOO_LARGE,
+        REMOTE_UNAVAILABLE,
+        PROTOCOL
+    }
+}
