@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param commandIndex for a write, the zero-based position of the command in its log entry
  * @param registryTimeMillis the registry time (the cluster's replicated clock) of the state that was read
  * @param age the maximum staleness of a {@code LOCAL} read, or 100 years if {@link #isAgeUnknown}; null for other reads
+ * @param cluster the cluster whose state is returned: the name of a remote, or else the cluster id. For a remote, {@code clusterId},
+ *     {@code revision} and {@code registryTimeMillis} are those of that cluster, and {@code age} is that of the node's mirror
+ * @param stale true if the response comes from a mirror that is older than the node's {@code federation.stale-after}, or of unknown age
  */
 public record AnswerHeader(
         String clusterId,
@@ -28,7 +31,9 @@ public record AnswerHeader(
         long logIndex,
         int commandIndex,
         long registryTimeMillis,
-        @Nullable Duration age) {
+        @Nullable Duration age,
+        String cluster,
+        boolean stale) {
 
     private static final Duration UNKNOWN_AGE = Duration.ofMillis(3_155_760_000_000L);
 
@@ -38,9 +43,37 @@ public record AnswerHeader(
         Objects.requireNonNull(role, "role");
         Objects.requireNonNull(leaderId, "leaderId");
         Objects.requireNonNull(leaderAddress, "leaderAddress");
+        Objects.requireNonNull(cluster, "cluster");
     }
 
-    /** Returns true if the node has restarted and has not reached a majority since, so that the response may be of any age. */
+    /** Creates the header of a response from the node's own cluster. */
+    public AnswerHeader(
+            String clusterId,
+            String nodeId,
+            NodeRole role,
+            String leaderId,
+            String leaderAddress,
+            long revision,
+            long logIndex,
+            int commandIndex,
+            long registryTimeMillis,
+            @Nullable Duration age) {
+        this(
+                clusterId,
+                nodeId,
+                role,
+                leaderId,
+                leaderAddress,
+                revision,
+                logIndex,
+                commandIndex,
+                registryTimeMillis,
+                age,
+                clusterId,
+                false);
+    }
+
+    /** Returns true if the node has restarted and has not reached a majority or the remote since, so that the response may be of any age. */
     public boolean isAgeUnknown() {
         return UNKNOWN_AGE.equals(age);
     }

@@ -2,14 +2,18 @@ package io.serviceregistry.client;
 
 import static io.serviceregistry.client.internal.model.ClientResponseMapper.header;
 
+import io.serviceregistry.client.federation.RemoteLink;
+import io.serviceregistry.client.federation.RemoteLinks;
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.model.ClientAccessMapper;
+import io.serviceregistry.client.internal.model.ClientFederationMapper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.ReleaseHoldRequest;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
+import io.serviceregistry.proto.v1.RemoveRemoteRequest;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.ReplaceMemberRequest;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
@@ -216,6 +220,28 @@ public final class AsyncRegistryClient {
     /** Returns one page of the change history of a service: who changed its instances, and why. */
     public CompletableFuture<HistoryPage> listHistory(HistoryQuery query) {
         return calls().listHistory(ClientAccessMapper.listHistory(query)).thenApply(ClientAccessMapper::history);
+    }
+
+    /** Returns the remote clusters, with the mirrors of any reachable node. */
+    public CompletableFuture<RemoteLinks> listRemotes() {
+        return calls().listRemotes(null).thenApply(ClientFederationMapper::remotes);
+    }
+
+    /** Returns the remote clusters, with the mirrors of the node at the given "host:port" address. */
+    public CompletableFuture<RemoteLinks> listRemotes(String address) {
+        return calls().listRemotes(address).thenApply(ClientFederationMapper::remotes);
+    }
+
+    /** Adds or replaces a remote cluster; see {@link RegistryClient#setRemote}. */
+    public CompletableFuture<AnswerHeader> setRemote(RemoteLink link, boolean check) {
+        return calls().setRemote(ClientFederationMapper.setRemote(link, check))
+                .thenApply(response -> header(response.getHeader()));
+    }
+
+    /** Removes a remote cluster and its mirrors. */
+    public CompletableFuture<AnswerHeader> removeRemote(String name) {
+        return calls().removeRemote(RemoveRemoteRequest.newBuilder().setName(name))
+                .thenApply(response -> header(response.getHeader()));
     }
 
     private RegistryRpcs calls() {

@@ -2,6 +2,7 @@ package io.serviceregistry.client;
 
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
+import io.serviceregistry.client.internal.watch.WatchStateHolder;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ final class BlockingWaits {
             state = watch.await(
                     current -> current instanceof WatchState.Following
                             || current.isFinal()
-                            || current.refusal().isPresent(),
+                            || WatchStateHolder.findBlockingError(current).isPresent(),
                     timeout.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -35,9 +36,9 @@ final class BlockingWaits {
         if (state instanceof WatchState.Rejected rejected) {
             throw rejected.cause();
         }
-        if (state.refusal().isPresent()) {
-            throw state.refusal().get();
-        }
+        WatchStateHolder.findBlockingError(state).ifPresent(error -> {
+            throw error;
+        });
         if (state instanceof WatchState.Closed) {
             throw new IllegalStateException("watch: closed (expected: open)");
         }

@@ -107,5 +107,17 @@ public enum ErrorReason {
     /** A value exceeds the maximum size. */
     VALUE_TOO_LARGE,
     /** The key-value store is disabled on the node. */
-    KV_DISABLED
+    KV_DISABLED,
+    /** No remote cluster has the given name. */
+    UNKNOWN_CLUSTER,
+    /** The namespace is not mirrored from the remote cluster. */
+    NAMESPACE_NOT_MIRRORED,
+    /** The home of the namespace is another cluster, and the client could not follow the redirect. The error message gives the reason. */
+    WRONG_CLUSTER,
+    /** The node could not read from the remote cluster with the given settings. The error message gives the cause. */
+    REMOTE_CHECK_FAILED,
+    /** The cluster has reached its maximum number of remote clusters. */
+    TOO_MANY_REMOTES,
+    /** A namespace cannot be given a home, because it has another one, or has instances, sessions or keys in this cluster. */
+    NAMESPACE_IN_USE
 }

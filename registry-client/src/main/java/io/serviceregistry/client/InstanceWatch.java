@@ -45,6 +45,11 @@ public final class InstanceWatch implements AutoCloseable {
         return kept.age();
     }
 
+    /** Returns true if the instances come from the mirror of a remote cluster, and the node last reported that mirror as stale. */
+    public boolean isStale() {
+        return kept.isStale();
+    }
+
     /**
      * Blocks until this watch is in sync with the registry. The watch keeps reconnecting after a timeout.
      *

@@ -2,6 +2,8 @@ package io.serviceregistry.client;
 
 import static io.serviceregistry.client.internal.call.BlockingCalls.join;
 
+import io.serviceregistry.client.federation.RemoteLink;
+import io.serviceregistry.client.federation.RemoteLinks;
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.backup.BackupFileVerifier;
 import io.serviceregistry.client.internal.channel.BearerToken;
@@ -431,6 +433,37 @@ public final class RegistryClient implements AutoCloseable {
     /** Returns one page of the change history of a service: who changed its instances, and why. */
     public HistoryPage listHistory(HistoryQuery query) {
         return join(async.listHistory(query), false);
+    }
+
+    /** Returns the remote clusters in failover order, with the mirrors of any reachable node. */
+    public RemoteLinks listRemotes() {
+        return join(async.listRemotes(), false);
+    }
+
+    /** Returns the remote clusters with the mirrors of the node at the given "host:port" address. Each node has its own mirrors. */
+    public RemoteLinks listRemotes(String address) {
+        return join(async.listRemotes(address), false);
+    }
+
+    /**
+     * Adds or replaces a remote cluster, on all nodes.
+     *
+     * @param check whether a node first reads from the remote, and changes nothing if that fails
+     * @throws RegistryException with {@link ErrorReason#REMOTE_CHECK_FAILED} or {@link ErrorReason#NAMESPACE_IN_USE}
+     * @throws LimitExceededException if the maximum number of remote clusters has been reached
+     * @throws FeatureLevelTooLowException if a cluster member is too old to support federation
+     */
+    public AnswerHeader setRemote(RemoteLink link, boolean check) {
+        return join(async.setRemote(link, check), true);
+    }
+
+    /**
+     * Removes a remote cluster and its mirrors, on all nodes.
+     *
+     * @throws RegistryException with {@link ErrorReason#UNKNOWN_CLUSTER} if no remote has this name
+     */
+    public AnswerHeader removeRemote(String name) {
+        return join(async.removeRemote(name), true);
     }
 
     /**

@@ -37,6 +37,7 @@ public final class ServiceSnapshot {
     private final List<Instance> healthy;
     private final @Nullable EmptyReason noneHealthy;
     private final @Nullable Instant savedAt;
+    private final String cluster;
 
     private ServiceSnapshot(
             Source source,
@@ -44,6 +45,17 @@ public final class ServiceSnapshot {
             List<Instance> all,
             @Nullable EmptyReason noneHealthy,
             @Nullable Instant savedAt) {
+        this(source, revision, all, noneHealthy, savedAt, "");
+    }
+
+    private ServiceSnapshot(
+            Source source,
+            long revision,
+            List<Instance> all,
+            @Nullable EmptyReason noneHealthy,
+            @Nullable Instant savedAt,
+            String cluster) {
+        this.cluster = cluster;
         this.source = source;
         this.revision = revision;
         this.all = List.copyOf(all);
@@ -78,7 +90,18 @@ public final class ServiceSnapshot {
 
     /** Returns a copy of this snapshot with the source {@link Source#KEPT}. */
     public ServiceSnapshot kept() {
-        return new ServiceSnapshot(Source.KEPT, revision, all, noneHealthy, savedAt);
+        return new ServiceSnapshot(Source.KEPT, revision, all, noneHealthy, savedAt, cluster);
+    }
+
+    /** Returns a copy of this snapshot whose instances belong to the given cluster. */
+    public ServiceSnapshot withCluster(String cluster) {
+        return new ServiceSnapshot(
+                source, revision, all, noneHealthy, savedAt, Objects.requireNonNull(cluster, "cluster"));
+    }
+
+    /** Returns the cluster of the instances and the revision, as in {@link AnswerHeader#cluster}, or an empty string if it is unknown. */
+    public String cluster() {
+        return cluster;
     }
 
     /** Returns the origin of the instances in this snapshot. */

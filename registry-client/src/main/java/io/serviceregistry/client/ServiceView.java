@@ -57,6 +57,11 @@ public final class ServiceView implements AutoCloseable {
         return kept.age();
     }
 
+    /** Returns true if the instances come from the mirror of a remote cluster, and the node last reported that mirror as stale. */
+    public boolean isStale() {
+        return kept.watch().isStale();
+    }
+
     /**
      * Blocks until this view is in sync with the registry. The view keeps reconnecting after a timeout.
      *

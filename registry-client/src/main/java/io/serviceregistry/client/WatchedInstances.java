@@ -4,6 +4,7 @@ import io.serviceregistry.client.internal.FrozenSortedMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,8 +14,9 @@ import java.util.TreeMap;
  *
  * @param revision the revision of the registry state
  * @param instances the matching instances, sorted by key
+ * @param cluster the cluster of the instances and the revision, as in {@link AnswerHeader#cluster}; empty if it is unknown
  */
-public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> instances) {
+public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> instances, String cluster) {
 
     /** The empty snapshot of a watch that has not synced yet. */
     public static final WatchedInstances NONE = new WatchedInstances(0, Collections.emptySortedMap());
@@ -22,6 +24,12 @@ public record WatchedInstances(long revision, SortedMap<InstanceKey, Instance> i
     public WatchedInstances {
         instances = Collections.unmodifiableSortedMap(
                 instances instanceof FrozenSortedMap ? instances : new TreeMap<>(instances));
+        Objects.requireNonNull(cluster, "cluster");
+    }
+
+    /** Creates a snapshot whose cluster is unknown. */
+    public WatchedInstances(long revision, SortedMap<InstanceKey, Instance> instances) {
+        this(revision, instances, "");
     }
 
     /** Returns a snapshot that contains a copy of the given instances. */

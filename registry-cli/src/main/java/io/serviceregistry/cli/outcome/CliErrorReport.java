@@ -94,6 +94,8 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
                     MEMBER_NOT_FOUND,
                     GRANT_NOT_FOUND,
                     SESSION_NOT_FOUND,
+                    UNKNOWN_CLUSTER,
+                    NAMESPACE_NOT_MIRRORED,
                     CHECK_NOT_FOUND -> CliExitCode.NOT_FOUND;
             case UNAUTHENTICATED, PERMISSION_DENIED -> CliExitCode.REFUSED;
             case LEASE_REPLACED -> CliExitCode.FENCED;
@@ -124,6 +126,10 @@ public record CliErrorReport(CliExitCode exitCode, String reason, String message
                     LOCK_NOT_HELD,
                     CONDITION_FAILED,
                     KV_DISABLED,
+                    WRONG_CLUSTER,
+                    REMOTE_CHECK_FAILED,
+                    TOO_MANY_REMOTES,
+                    NAMESPACE_IN_USE,
                     TOO_MANY_SESSIONS,
                     TOO_MANY_LOCK_WAITERS,
                     TOO_MANY_LOCKS,

@@ -34,6 +34,7 @@ import io.serviceregistry.client.kv.ConditionFailedException;
 import io.serviceregistry.client.lock.SessionNotFoundException;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -103,6 +104,10 @@ public final class GrpcExceptionMapper {
             ErrorReason.KV_STORE_FULL,
             ErrorReason.TOO_MANY_KEYS,
             ErrorReason.VALUE_TOO_LARGE,
+            ErrorReason.UNKNOWN_CLUSTER,
+            ErrorReason.WRONG_CLUSTER,
+            ErrorReason.TOO_MANY_REMOTES,
+            ErrorReason.NAMESPACE_IN_USE,
             ErrorReason.FEATURE_LEVEL_TOO_LOW);
 
     /** Errors which indicate that the node is unhealthy, regardless of the request. */
@@ -157,6 +162,7 @@ public final class GrpcExceptionMapper {
                     SESSION_FULL,
                     KV_STORE_FULL,
                     TOO_MANY_KEYS,
+                    TOO_MANY_REMOTES,
                     VALUE_TOO_LARGE -> new LimitExceededException(message, details, cause);
             case OVERRIDE_NOT_FOUND -> new OverrideNotFoundException(message, details, cause);
             case SERVICE_NOT_HELD -> new ServiceNotHeldException(message, details, cause);
@@ -170,7 +176,13 @@ public final class GrpcExceptionMapper {
             case TOKEN_EXISTS -> new TokenExistsException(message, details, cause);
             case SESSION_NOT_FOUND -> new SessionNotFoundException(message, details, cause);
             case CONDITION_FAILED -> new ConditionFailedException(message, details, cause);
-            case LOCK_NOT_HELD, KV_DISABLED -> new RegistryException(message, details, cause);
+            case LOCK_NOT_HELD,
+                    KV_DISABLED,
+                    UNKNOWN_CLUSTER,
+                    NAMESPACE_NOT_MIRRORED,
+                    WRONG_CLUSTER,
+                    REMOTE_CHECK_FAILED,
+                    NAMESPACE_IN_USE -> new RegistryException(message, details, cause);
             case INDETERMINATE, REQUEST_TOO_OLD -> new IndeterminateException(message, details, cause);
             case TOO_MANY_REQUESTS_REMEMBERED,
                     DEADLINE_PASSED,
@@ -248,7 +260,7 @@ public final class GrpcExceptionMapper {
 
     /**
      * Returns true if the responding server is not a node's gRPC API but, for example, its HTTP or peer port. UNIMPLEMENTED indicates this
-     * too, except for the RPCs added after the first release: access control, locks, keys, ReportCheck and ReplaceMember.
+     * too, except for the RPCs added after the first release: access control, locks, keys, federation, ReportCheck and ReplaceMember.
      */
     public static boolean isNotARegistryNode(AttemptFailure failure) {
         if (errorInfo(failure).isPresent()) {
@@ -269,6 +281,9 @@ public final class GrpcExceptionMapper {
         }
         if (text.contains(LockServiceGrpc.SERVICE_NAME) || text.contains(KeyValueServiceGrpc.SERVICE_NAME)) {
             return Optional.of("supports neither locks nor keys");
+        }
+        if (text.contains(FederationServiceGrpc.SERVICE_NAME)) {
+            return Optional.of("does not support federation");
         }
         if (text.contains(RegistrationServiceGrpc.SERVICE_NAME + "/ReportCheck")) {
             return Optional.of("accepts check results only in updates");

@@ -49,6 +49,11 @@ final class LeaderTracker {
         }
     }
 
+    /** Returns the id of the nodes' own cluster, or an empty string before the first response. */
+    String clusterId() {
+        return cluster.clusterId();
+    }
+
     Optional<String> leader() {
         return Optional.ofNullable(leaderAddress);
     }

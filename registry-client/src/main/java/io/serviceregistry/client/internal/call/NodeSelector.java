@@ -135,10 +135,23 @@ public final class NodeSelector {
     }
 
     public void observeHeader(String address, ResponseHeader header) {
-        synchronized (this) {
-            leaderTracker.observe(address, header);
+        // The header of a federated read may identify a remote cluster, which would look like a replacement of this
+        // one.
+        if (!header.hasCluster()) {
+            synchronized (this) {
+                leaderTracker.observe(address, header);
+            }
         }
         listener.onNodeResponse();
+    }
+
+    /**
+     * Returns true if the header certainly describes the mirror of a remote cluster. A fresh mirror whose name equals its cluster id is
+     * recognized only once another response has identified the local cluster.
+     */
+    public synchronized boolean isFromMirror(ResponseHeader header) {
+        String localId = leaderTracker.clusterId().isEmpty() ? header.getClusterId() : leaderTracker.clusterId();
+        return header.hasCluster() && (header.getStale() || !header.getCluster().equals(localId));
     }
 
     /** Penalizes a node that did not respond or reported that it cannot serve requests. */

@@ -20,6 +20,12 @@ import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getDiscoverMethod
 import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getGetInstanceMethod;
 import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getListNamespacesMethod;
 import static io.serviceregistry.proto.v1.DiscoveryServiceGrpc.getListServicesMethod;
+import static io.serviceregistry.proto.v1.FederationServiceGrpc.getDiscoverInClusterMethod;
+import static io.serviceregistry.proto.v1.FederationServiceGrpc.getDiscoverWithFailoverMethod;
+import static io.serviceregistry.proto.v1.FederationServiceGrpc.getListRemotesMethod;
+import static io.serviceregistry.proto.v1.FederationServiceGrpc.getListServicesInClusterMethod;
+import static io.serviceregistry.proto.v1.FederationServiceGrpc.getRemoveRemoteMethod;
+import static io.serviceregistry.proto.v1.FederationServiceGrpc.getSetRemoteMethod;
 import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getDeregisterMethod;
 import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getRegisterMethod;
 import static io.serviceregistry.proto.v1.RegistrationServiceGrpc.getRenewMethod;
@@ -51,6 +57,8 @@ import io.serviceregistry.proto.v1.ListNamespacesRequest;
 import io.serviceregistry.proto.v1.ListNamespacesResponse;
 import io.serviceregistry.proto.v1.ListOverridesRequest;
 import io.serviceregistry.proto.v1.ListOverridesResponse;
+import io.serviceregistry.proto.v1.ListRemotesRequest;
+import io.serviceregistry.proto.v1.ListRemotesResponse;
 import io.serviceregistry.proto.v1.ListServicesRequest;
 import io.serviceregistry.proto.v1.ListServicesResponse;
 import io.serviceregistry.proto.v1.ReadOptions;
@@ -60,6 +68,8 @@ import io.serviceregistry.proto.v1.ReleaseHoldRequest;
 import io.serviceregistry.proto.v1.ReleaseHoldResponse;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveMemberResponse;
+import io.serviceregistry.proto.v1.RemoveRemoteRequest;
+import io.serviceregistry.proto.v1.RemoveRemoteResponse;
 import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.RenewResponse;
 import io.serviceregistry.proto.v1.ReplaceMemberRequest;
@@ -76,6 +86,8 @@ import io.serviceregistry.proto.v1.SetGrantRequest;
 import io.serviceregistry.proto.v1.SetGrantResponse;
 import io.serviceregistry.proto.v1.SetOverrideRequest;
 import io.serviceregistry.proto.v1.SetOverrideResponse;
+import io.serviceregistry.proto.v1.SetRemoteRequest;
+import io.serviceregistry.proto.v1.SetRemoteResponse;
 import io.serviceregistry.proto.v1.StatusRequest;
 import io.serviceregistry.proto.v1.StatusResponse;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
@@ -156,7 +168,18 @@ public final class RegistryRpcs implements RegistrationRpcs {
     }
 
     public CompletableFuture<DiscoverResponse> discover(DiscoverRequest request) {
-        return read(getDiscoverMethod(), request, request.getRead(), DiscoverResponse::getHeader);
+        var method = request.getMinHealthy() > 0
+                ? getDiscoverWithFailoverMethod()
+                : request.getCluster().isEmpty() ? getDiscoverMethod() : getDiscoverInClusterMethod();
+        var response = read(method, request, request.getRead(), DiscoverResponse::getHeader);
+        if (request.getMinHealthy() == 0) {
+            return response;
+        }
+        // A cluster with a node of an older release has no remotes, so failover would choose its own instances.
+        return response.exceptionallyCompose(
+                error -> FederationErrors.isOlderNode(GrpcExceptionMapper.asRegistryException(error))
+                        ? discover(request.toBuilder().clearMinHealthy().build())
+                        : response);
     }
 
     @Override
@@ -165,7 +188,8 @@ public final class RegistryRpcs implements RegistrationRpcs {
     }
 
     public CompletableFuture<ListServicesResponse> listServices(ListServicesRequest request) {
-        return read(getListServicesMethod(), request, request.getRead(), ListServicesResponse::getHeader);
+        var method = request.getCluster().isEmpty() ? getListServicesMethod() : getListServicesInClusterMethod();
+        return read(method, request, request.getRead(), ListServicesResponse::getHeader);
     }
 
     public CompletableFuture<ListNamespacesResponse> listNamespaces(ListNamespacesRequest request) {
@@ -266,6 +290,31 @@ public final class RegistryRpcs implements RegistrationRpcs {
         return read(getListHistoryMethod(), request, request.getRead(), ListHistoryResponse::getHeader);
     }
 
+    /** Lists the remote clusters with the mirrors of the node at {@code address}, or of any node if it is null. */
+    public CompletableFuture<ListRemotesResponse> listRemotes(@Nullable String address) {
+        var call = new UnaryCallSpec<>(
+                        getListRemotesMethod(),
+                        ListRemotesRequest.getDefaultInstance(),
+                        CallRetrySafety.READ,
+                        ListRemotesResponse::getHeader)
+                .upToDateIf(response -> false);
+        return caller.call(address == null ? call : call.pinnedTo(address), limits());
+    }
+
+    /** Adds or replaces a remote cluster. A single attempt may use the whole deadline, because the node first contacts that cluster. */
+    public CompletableFuture<SetRemoteResponse> setRemote(SetRemoteRequest.Builder request) {
+        return writeWithId(
+                getSetRemoteMethod(),
+                id -> request.setRequestId(id).build(),
+                SetRemoteResponse::getHeader,
+                limits(deadline));
+    }
+
+    public CompletableFuture<RemoveRemoteResponse> removeRemote(RemoveRemoteRequest.Builder request) {
+        return writeWithId(
+                getRemoveRemoteMethod(), id -> request.setRequestId(id).build(), RemoveRemoteResponse::getHeader);
+    }
+
     @Override
     public CompletableFuture<RequestId> nextId() {
         return stamps.stamp(limits()).thenApply(ids::next);
@@ -324,7 +373,15 @@ public final class RegistryRpcs implements RegistrationRpcs {
     /** Sends a write with a new request id, and releases the id when the call completes. */
     public <Q, R> CompletableFuture<R> writeWithId(
             MethodDescriptor<Q, R> method, Function<RequestId, Q> request, Function<R, ResponseHeader> header) {
-        CallTimeLimits limits = limits(); // the deadline includes fetching the registry time
+        return writeWithId(method, request, header, limits());
+    }
+
+    private <Q, R> CompletableFuture<R> writeWithId(
+            MethodDescriptor<Q, R> method,
+            Function<RequestId, Q> request,
+            Function<R, ResponseHeader> header,
+            CallTimeLimits limits) {
+        // The deadline includes fetching the registry time.
         return stamps.stamp(limits).thenCompose(stampMillis -> {
             RequestId id = ids.next(stampMillis);
             return write(method, request.apply(id), header, limits).whenComplete((response, error) -> ids.release(id));
@@ -334,13 +391,15 @@ public final class RegistryRpcs implements RegistrationRpcs {
     /** Sends a call whose attempts may each use the whole deadline, because an election takes longer than a write. */
     private <Q, R> CompletableFuture<R> changeCluster(
             MethodDescriptor<Q, R> method, Q request, CallRetrySafety kind, Function<R, ResponseHeader> header) {
-        long now = caller.nowNanos();
-        CallTimeLimits limits = new CallTimeLimits(now, now + deadline.toNanos(), deadline.toNanos());
-        return caller.call(new UnaryCallSpec<>(method, request, kind, header), limits);
+        return caller.call(new UnaryCallSpec<>(method, request, kind, header), limits(deadline));
     }
 
     private CallTimeLimits limits() {
+        return limits(attemptTimeout);
+    }
+
+    private CallTimeLimits limits(Duration attempt) {
         long now = caller.nowNanos();
-        return new CallTimeLimits(now, now + deadline.toNanos(), attemptTimeout.toNanos());
+        return new CallTimeLimits(now, now + deadline.toNanos(), attempt.toNanos());
     }
 }

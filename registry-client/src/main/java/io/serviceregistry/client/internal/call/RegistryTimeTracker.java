@@ -28,6 +28,9 @@ public final class RegistryTimeTracker {
      * @param upToDate whether the responding node was certainly up to date
      */
     public synchronized void observe(ResponseHeader header, boolean upToDate, long nowNanos) {
+        if (header.hasCluster()) {
+            return; // a federated read, which may carry the time of a remote cluster
+        }
         ClusterIdentity responding = ClusterIdentity.of(header);
         if (!responding.continues(cluster)) {
             highestMillis = 0;

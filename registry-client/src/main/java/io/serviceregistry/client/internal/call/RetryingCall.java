@@ -35,6 +35,7 @@ final class RetryingCall<Q, R> {
     private volatile boolean maybeApplied;
     private volatile @Nullable CompletableFuture<R> current;
     private int failures;
+    private @Nullable RegistryException unsupported; // from a node that lacks the federation method or the link
     private @Nullable RegistryException nodeError; // last node-specific error, such as NO_LEADER
     private @Nullable RegistryException tlsError; // last TLS handshake failure
 
@@ -139,7 +140,9 @@ final class RetryingCall<Q, R> {
         boolean notANode = GrpcExceptionMapper.isNotARegistryNode(failure);
         if (notANode) {
             caller.selector.markWrongAddress(address);
-        } else if (GrpcExceptionMapper.isNodeUnhealthy(error)) {
+        } else if (call.isFederation()
+                ? FederationErrors.isNodeUnhealthy(error)
+                : GrpcExceptionMapper.isNodeUnhealthy(error)) {
             caller.selector.markFailed(address, now);
         } else {
             caller.selector.markHealthy(address);
@@ -154,6 +157,9 @@ final class RetryingCall<Q, R> {
             if (tls.isCertain()) {
                 rejectedByTls.add(address);
             }
+        }
+        if (call.isFederation() && handleUnsupported(error)) {
+            return;
         }
         if (!error.isRetrySafe() || caller.isClosed() || enough || tlsFailsOnAllNodes()) {
             failCall(error);
@@ -179,6 +185,28 @@ final class RetryingCall<Q, R> {
             return;
         }
         caller.retryAfter(wait, this::attempt);
+    }
+
+    /**
+     * Tries each other node once if a node runs an older release or has not applied a new link yet. Returns false if the error needs the
+     * usual handling instead.
+     */
+    private boolean handleUnsupported(RegistryException error) {
+        if (FederationErrors.isOlderNode(error)
+                || (call.kind() == CallRetrySafety.READ && FederationErrors.isNotLinked(error))) {
+            unsupported = error;
+        } else if (!error.isRetrySafe()) {
+            return false;
+        }
+        if (unsupported == null) {
+            return false;
+        }
+        if (hasUntriedNodes() && !caller.isClosed() && caller.nowNanos() - limits.deadlineAtNanos() < 0) {
+            caller.retryAfter(0, this::attempt);
+        } else {
+            failCall(unsupported);
+        }
+        return true;
     }
 
     /**

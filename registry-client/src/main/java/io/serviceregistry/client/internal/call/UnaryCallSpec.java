@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.call;
 
 import io.grpc.MethodDescriptor;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.ResponseHeader;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -47,5 +48,9 @@ record UnaryCallSpec<Q, R>(
     String name() {
         String bare = method.getBareMethodName();
         return bare == null ? method.getFullMethodName() : bare;
+    }
+
+    boolean isFederation() {
+        return FederationServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
     }
 }

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.channel;
 
 import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
@@ -10,6 +11,7 @@ import io.serviceregistry.client.internal.channel.WatchConnectionPool.Connection
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.watch.WatchStreams;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +39,15 @@ public final class GrpcWatchStreams implements WatchStreams {
         NodeStream stream = new NodeStream(node, request, reader);
         stream.connect();
         return stream;
+    }
+
+    private static MethodDescriptor<WatchRequest, WatchResponse> methodFor(WatchRequest request) {
+        if (request.getMinHealthy() > 0) {
+            return FederationServiceGrpc.getWatchWithFailoverMethod();
+        }
+        return request.getCluster().isEmpty()
+                ? DiscoveryServiceGrpc.getWatchMethod()
+                : FederationServiceGrpc.getWatchInClusterMethod();
     }
 
     /** One watch stream, which moves between connections until one has a free slot. Confined to the scheduler's thread. */
@@ -67,7 +78,7 @@ public final class GrpcWatchStreams implements WatchStreams {
             WatchCall watchCall = new WatchCall(this, connection);
             current = watchCall;
             CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(watchCall.trace);
-            var call = connection.channel().newCall(DiscoveryServiceGrpc.getWatchMethod(), options);
+            var call = connection.channel().newCall(methodFor(request), options);
             ClientCalls.asyncServerStreamingCall(call, request, watchCall);
             scheduleQueueCheck(watchCall);
         }

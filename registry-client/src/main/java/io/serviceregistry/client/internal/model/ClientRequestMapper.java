@@ -91,6 +91,8 @@ public final class ClientRequestMapper {
                 .setLimit(query.page().limit())
                 .setPageToken(query.page().token())
                 .setWithoutLeaseState(!query.leaseState())
+                .setCluster(query.cluster().name())
+                .setMinHealthy(query.cluster().minHealthy())
                 .setRead(read(query.read()));
         if (!query.zone().isNone()) {
             request.setPreferredZone(query.zone().name())
@@ -108,6 +110,7 @@ public final class ClientRequestMapper {
 
     public static ListServicesRequest listServices(ServicesQuery query) {
         return ListServicesRequest.newBuilder()
+                .setCluster(query.cluster().name())
                 .setNamespace(query.namespace())
                 .setPageSize(query.pageSize())
                 .setPageToken(query.pageToken())

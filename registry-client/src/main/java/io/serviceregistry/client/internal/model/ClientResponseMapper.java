@@ -60,7 +60,14 @@ public final class ClientResponseMapper {
                 header.getLogIndex(),
                 header.getCommandIndex(),
                 header.getRegistryTimeMillis(),
-                header.hasAgeMillis() ? Duration.ofMillis(header.getAgeMillis()) : null);
+                header.hasAgeMillis() ? Duration.ofMillis(header.getAgeMillis()) : null,
+                clusterName(header),
+                header.getStale());
+    }
+
+    /** Returns the name of the cluster whose state a response reflects. */
+    public static String clusterName(ResponseHeader header) {
+        return header.hasCluster() ? header.getCluster() : header.getClusterId();
     }
 
     public static GrantedLease grantedLease(RegisterResponse response) {

@@ -43,6 +43,8 @@ public final class ClientWatchMapper {
                 .addAllServices(query.services())
                 .setFilter(EnumMappings.INSTANCE_FILTER.toWire(query.filter()))
                 .setSelector(query.selector())
+                .setCluster(query.cluster().name())
+                .setMinHealthy(query.cluster().minHealthy())
                 .setRead(ClientRequestMapper.read(read));
     }
 

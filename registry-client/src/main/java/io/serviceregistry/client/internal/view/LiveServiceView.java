@@ -63,6 +63,7 @@ public final class LiveServiceView implements WatchObserver {
     private List<Instance> reported = List.of();
     private EmptyReason emptyReason = EmptyReason.UNRECOGNIZED;
     private long revision;
+    private String clusterName = "";
     private volatile ServiceSnapshot current;
 
     private record ListenerEntry(ViewListener listener, ListenerNotifier notifier) {}
@@ -89,8 +90,10 @@ public final class LiveServiceView implements WatchObserver {
         if (saved.isPresent()) {
             cluster = saved.get().cluster();
             revision = saved.get().revision();
+            clusterName = saved.get().clusterName();
             return ServiceSnapshot.cache(
-                    revision, saved.get().instances(), saved.get().savedAt());
+                            revision, saved.get().instances(), saved.get().savedAt())
+                    .withCluster(clusterName);
         }
         return query.fallback().isEmpty() ? ServiceSnapshot.NONE : ServiceSnapshot.fallback(fallbackInstances());
     }
@@ -109,14 +112,15 @@ public final class LiveServiceView implements WatchObserver {
         return instances;
     }
 
-    /** Returns a linearizable query for all instances, including unhealthy ones, so that the view can report why none is healthy. */
+    /** Returns a query for all instances, including unhealthy ones, so that the view can report why none is healthy. */
     private static WatchQuery watchQuery(ViewQuery query) {
         return new WatchQuery(
-                query.namespace(),
-                List.of(query.service()),
-                InstanceFilter.ALL,
-                query.selector(),
-                ReadOptions.linearizable());
+                        query.namespace(),
+                        List.of(query.service()),
+                        InstanceFilter.ALL,
+                        query.selector(),
+                        ReadOptions.linearizable())
+                .withCluster(query.cluster());
     }
 
     public LiveServiceView start() {
@@ -178,7 +182,11 @@ public final class LiveServiceView implements WatchObserver {
         boolean sameHistory =
                 step.cluster().continues(cluster) && step.current().revision() >= revision;
         boolean explained = sameHistory && (given != null || !named.isEmpty());
-        if (explained) {
+        // A stream that starts with a snapshot does not announce a failover, so compare the clusters too.
+        boolean failedOver = query.cluster().isFailover()
+                && !step.current().cluster().equals(clusterName)
+                && step.current().instances().values().stream().anyMatch(Instance::healthy);
+        if (explained || failedOver || step.authoritative()) {
             orphans.clear();
         } else if (current.source() != Source.FALLBACK) {
             current.all().stream()
@@ -193,6 +201,7 @@ public final class LiveServiceView implements WatchObserver {
                     query.service());
         }
         cluster = step.cluster();
+        clusterName = step.current().cluster();
         emptyReason = given == null ? EmptyReason.UNRECOGNIZED : given;
         reported = step.current().all();
         revision = step.current().revision();
@@ -226,7 +235,8 @@ public final class LiveServiceView implements WatchObserver {
     /** Publishes and saves a new snapshot. If {@code events} is null, they are computed by comparison with the previous snapshot. */
     private void publish(@Nullable List<InstanceEvent> events) {
         ServiceSnapshot previous = current;
-        ServiceSnapshot next = ServiceSnapshot.registry(revision, withOrphans(), emptyReason);
+        ServiceSnapshot next =
+                ServiceSnapshot.registry(revision, withOrphans(), emptyReason).withCluster(clusterName);
         current = orphans.isEmpty() ? next : next.kept();
         save();
         ServiceSnapshot known = current;
@@ -255,7 +265,11 @@ public final class LiveServiceView implements WatchObserver {
                 && current.source() == Source.REGISTRY
                 && !current.all().isEmpty()) {
             saver.save(new CachedServiceViewFile(
-                    cluster, revision, current.all(), env.wallClock().instant()));
+                    cluster,
+                    clusterName,
+                    revision,
+                    current.all(),
+                    env.wallClock().instant()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.client.internal.view;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
@@ -49,6 +50,7 @@ final class ViewCacheFile {
                 .setHeader(ResponseHeader.newBuilder()
                         .setClusterId(view.cluster().clusterId())
                         .setFoundingId(view.cluster().foundingId())
+                        .setCluster(view.clusterName())
                         .setRevision(view.revision()))
                 .addAllInstances(
                         view.instances().stream().map(InstanceProtoEncoder::of).toList())
@@ -82,6 +84,7 @@ final class ViewCacheFile {
             DiscoverResponse response = DiscoverResponse.parseFrom(content.slice());
             return Optional.of(new CachedServiceViewFile(
                     ClusterIdentity.of(response.getHeader()),
+                    ClientResponseMapper.clusterName(response.getHeader()),
                     response.getHeader().getRevision(),
                     ClientResponseMapper.instances(response).instances(),
                     Instant.ofEpochMilli(content.getLong(Long.BYTES + Integer.BYTES))));
@@ -103,9 +106,12 @@ final class ViewCacheFile {
         return (int) crc.getValue();
     }
 
-    /** Returns a file name with a readable prefix and a digest, which keeps it unique for any namespace, service and selector. */
+    /** Returns a file name with a readable prefix and a digest, which keeps it unique for any query. */
     private static String name(ViewQuery query) {
         String identity = query.namespace() + '\n' + query.service() + '\n' + query.selector();
+        if (!query.cluster().equals(ClusterChoice.DEFAULT)) {
+            identity += '\n' + query.cluster().name() + '\n' + query.cluster().minHealthy();
+        }
         String readable = (query.namespace() + '.' + query.service()).replaceAll("[^A-Za-z0-9._-]", "_");
         return readable.substring(0, Math.min(MAX_READABLE_NAME, readable.length())) + '-'
                 + sha256(identity).substring(0, 16) + ".view";

@@ -12,6 +12,7 @@ import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
+import io.serviceregistry.client.internal.call.FederationErrors;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
@@ -63,7 +64,8 @@ public final class ReconnectingWatch {
     private final WatchDependencies env;
     private final RecoveringScheduler loop;
     private final WatchStateHolder state;
-    private final WatchResponseAssembler watched = new WatchResponseAssembler();
+    private final WatchResponseAssembler watched;
+    private final WatchFreshness freshness = new WatchFreshness();
     private final Set<String> tried = new HashSet<>();
     private int failures;
     private int freshnessErrors;
@@ -75,12 +77,12 @@ public final class ReconnectingWatch {
     private String node = "";
     private boolean established;
     private boolean resumed;
+    private @Nullable String olderNode; // a node of this round that lacks failover
     private long credentialsAtSnapshot;
     private long lastResponseNanos;
     private long movedAtNanos;
 
     private volatile WatchedInstances current = WatchedInstances.NONE;
-    private volatile @Nullable Long freshAtNanos;
 
     /** Creates a watch that does not fall back to stale reads. */
     public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchDependencies env) {
@@ -95,6 +97,7 @@ public final class ReconnectingWatch {
         this.env = env;
         this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
         this.state = new WatchStateHolder(observer, env.wallClock());
+        this.watched = new WatchResponseAssembler(header -> this.env.nodes().isFromMirror(header));
         this.movedAtNanos = loop.nowNanos() - STALE_NANOS;
     }
 
@@ -109,8 +112,12 @@ public final class ReconnectingWatch {
 
     /** Returns an upper bound for the age of the watched instances, or empty if it is unknown. */
     public Optional<Duration> age() {
-        Long fresh = freshAtNanos;
-        return fresh == null ? Optional.empty() : Optional.of(Duration.ofNanos(loop.nowNanos() - fresh));
+        return freshness.age(loop.nowNanos());
+    }
+
+    /** Returns true if the node last reported the mirror that this watch reads as stale. */
+    public boolean isStale() {
+        return freshness.isStale();
     }
 
     public WatchState state() {
@@ -160,11 +167,16 @@ public final class ReconnectingWatch {
         if (state().isFinal()) {
             return;
         }
+        String withoutFailover = null;
         if (tried.size() >= env.nodes().ring().size()) {
             tried.clear(); // all nodes were tried: start a new round
+            // A cluster with an older node has no remotes. The upgrade of that node ends the stream, and failover is
+            // requested again.
+            withoutFailover = olderNode;
+            olderNode = null;
         }
         long now = loop.nowNanos();
-        node = env.nodes().pickForReading(tried, now);
+        node = withoutFailover != null ? withoutFailover : env.nodes().pickForReading(tried, now);
         tried.add(node);
         established = false;
         lastResponseNanos = now;
@@ -172,7 +184,9 @@ public final class ReconnectingWatch {
         watched.discardPartial();
         freshWhenSynced = false;
         WatchRequest request;
-        resumed = watched.canResume();
+        // Without a bootstrap id, a resume point cannot distinguish two remotes that have the same cluster id.
+        resumed = watched.canResume()
+                && (!query.cluster().isFailover() || watched.cluster().foundingId() != 0);
         if (resumed) {
             request = ClientWatchMapper.resume(
                     query, watched.cluster(), watched.current().revision());
@@ -181,6 +195,9 @@ public final class ReconnectingWatch {
             ReadOptions read = read();
             freshWhenSynced = read.consistency() == ReadOptions.Consistency.LINEARIZABLE;
             request = ClientWatchMapper.fromSnapshot(query, read);
+        }
+        if (withoutFailover != null) {
+            request = request.toBuilder().clearMinHealthy().build();
         }
         int number = ++attempt;
         stream = env.streams().open(node, request, new WatchStreams.Reader() {
@@ -242,8 +259,10 @@ public final class ReconnectingWatch {
         if (response.hasSynced()) {
             env.nodes().observeHeader(node, response.getSynced().getHeader());
             updateSpread(response.getSynced().getReconnectSpreadMillis());
-            // The age of a non-linearizable snapshot is unknown until the next bookmark.
-            freshAtNanos = freshWhenSynced ? Long.valueOf(openedAtNanos) : freshAtNanos;
+            freshness.onSnapshot(
+                    response.getSynced().getHeader(),
+                    freshWhenSynced ? Long.valueOf(openedAtNanos) : null,
+                    lastResponseNanos);
         } else if (response.hasBookmark()) {
             env.nodes().observeHeader(node, response.getBookmark().getHeader());
             updateSpread(response.getBookmark().getReconnectSpreadMillis());
@@ -271,6 +290,7 @@ public final class ReconnectingWatch {
             established = true;
             failures = 0;
             freshnessErrors = 0;
+            olderNode = null;
             tried.clear();
             tried.add(node);
             env.nodes().markHealthy(node);
@@ -286,17 +306,15 @@ public final class ReconnectingWatch {
 
     /** Updates the data's age from a bookmark, and moves to another node if it is too old. A partitioned node keeps sending bookmarks. */
     private void checkFreshness(ResponseHeader header) {
-        long ageNanos = header.hasAgeMillis() && !header.getAgeUnknown()
-                ? TimeUnit.MILLISECONDS.toNanos(header.getAgeMillis())
-                : Long.MAX_VALUE;
-        if (ageNanos != Long.MAX_VALUE) {
-            Long known = freshAtNanos;
-            long fresh = lastResponseNanos - ageNanos;
-            freshAtNanos = known == null || fresh - known > 0 ? Long.valueOf(fresh) : known;
-        }
+        freshness.onBookmark(header, lastResponseNanos);
+        // The age of a mirror does not describe the node. But a node without a leader may miss the return of the local
+        // instances.
+        boolean suspect = env.nodes().isFromMirror(header)
+                ? query.cluster().isFailover() && header.getLeaderId().isEmpty()
+                : WatchFreshness.ageNanos(header) > STALE_NANOS;
         boolean mayMove = lastResponseNanos - movedAtNanos >= STALE_NANOS
                 && env.nodes().ring().size() > 1;
-        if (ageNanos > STALE_NANOS && mayMove) {
+        if (suspect && mayMove) {
             log.info("Node {} is stale and may be partitioned; moving the watch to another node", node);
             movedAtNanos = lastResponseNanos;
             reconnect(unavailable(ErrorReason.NO_QUORUM, "the node has no quorum, so its data may be stale"), 0);
@@ -321,11 +339,16 @@ public final class ReconnectingWatch {
         if (error.reason() == ErrorReason.REVISION_IN_FUTURE || (permissionsChanged && dependsOnPermissions())) {
             watched.clearResumePoint();
         }
+        if (query.cluster().isFailover() && FederationErrors.isOlderNode(error)) {
+            olderNode = node;
+        }
         boolean offersStale = error.details().metadata().containsKey(STALE_READS) && observer.acceptsUnknownAge();
         freshnessErrors += FRESHNESS_ERRORS.contains(error.reason()) || offersStale ? 1 : 0;
         if (GrpcExceptionMapper.isNotARegistryNode(failure)) {
             env.nodes().markWrongAddress(node);
-        } else if (GrpcExceptionMapper.isNodeUnhealthy(error)) {
+        } else if (query.cluster().isNamed()
+                ? FederationErrors.isNodeUnhealthy(error)
+                : GrpcExceptionMapper.isNodeUnhealthy(error)) {
             env.nodes().markFailed(node, loop.nowNanos());
         }
         boolean elsewhere = GrpcExceptionMapper.isNodeSpecific(error)

@@ -110,7 +110,12 @@ public final class SharedWatchStreams implements WatchStreams {
          */
         private void mergeStreamsUpTo(long upTo) {
             // Never merge namespace-wide watches: streams with different tokens may see different services.
-            if (!complete || key.query().getServicesCount() == 0) {
+            // Nor federated ones: the content of a mirror and the choice of failover can change without a new revision.
+            WatchRequest query = key.query();
+            if (!complete
+                    || query.getServicesCount() == 0
+                    || !query.getCluster().isEmpty()
+                    || query.getMinHealthy() > 0) {
                 return;
             }
             for (SharedStream other : List.copyOf(byKey.getOrDefault(key, List.of()))) {

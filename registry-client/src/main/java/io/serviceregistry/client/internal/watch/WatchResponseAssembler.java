@@ -8,7 +8,10 @@ import io.serviceregistry.client.WatchedInstances;
 import io.serviceregistry.client.internal.FrozenSortedMap;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.model.ClientInstanceMapper;
+import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
+import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.ResyncReason;
 import io.serviceregistry.proto.v1.WatchChanges;
 import io.serviceregistry.proto.v1.WatchResponse;
 import io.serviceregistry.proto.v1.WatchSynced;
@@ -17,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +32,15 @@ final class WatchResponseAssembler {
     private WatchedInstances current = WatchedInstances.NONE;
     private SortedMap<InstanceKey, Instance> instances = new FrozenSortedMap<>(Map.of()); // backs current
     private ClusterIdentity cluster = ClusterIdentity.UNKNOWN;
+    private boolean failedOver; // the snapshot in progress was announced as a failover
     private final Map<InstanceKey, Instance> partialSnapshot = new HashMap<>();
     private final List<InstanceEvent> partialEvents = new ArrayList<>();
+    private final Predicate<ResponseHeader> isMirror;
+    private boolean mirror; // the instances come from the mirror of a remote cluster
+
+    WatchResponseAssembler(Predicate<ResponseHeader> isMirror) {
+        this.isMirror = isMirror;
+    }
 
     /** Returns the instances as of the last complete update. */
     WatchedInstances current() {
@@ -52,6 +63,7 @@ final class WatchResponseAssembler {
     }
 
     void discardPartial() {
+        failedOver = false;
         partialSnapshot.clear();
         partialEvents.clear();
     }
@@ -71,11 +83,14 @@ final class WatchResponseAssembler {
             case CHANGES -> changed(response.getChanges());
             case BOOKMARK -> {
                 current = new WatchedInstances(
-                        Math.max(current.revision(), response.getBookmark().getRevision()), instances);
+                        Math.max(current.revision(), response.getBookmark().getRevision()),
+                        instances,
+                        current.cluster());
                 yield null;
             }
             case RESYNC -> {
                 discardPartial();
+                failedOver = response.getResync().getReason() == ResyncReason.RESYNC_REASON_FAILOVER;
                 yield null;
             }
             case CONTENT_NOT_SET -> null; // content from a newer schema
@@ -85,10 +100,15 @@ final class WatchResponseAssembler {
     private WatchUpdate synced(WatchSynced synced) {
         WatchedInstances previous = current;
         instances = new FrozenSortedMap<>(partialSnapshot);
-        current = new WatchedInstances(synced.getHeader().getRevision(), instances);
+        current = new WatchedInstances(
+                synced.getHeader().getRevision(), instances, ClientResponseMapper.clusterName(synced.getHeader()));
         cluster = ClusterIdentity.of(synced.getHeader());
+        boolean wasMirror = mirror;
+        mirror = isMirror.test(synced.getHeader());
+        boolean authoritative = failedOver || mirror || wasMirror;
         discardPartial();
-        return new WatchUpdate.Synced(previous, current, cluster, ClientWatchMapper.emptyReasons(synced));
+        return new WatchUpdate.Synced(
+                previous, current, cluster, ClientWatchMapper.emptyReasons(synced), authoritative);
     }
 
     private @Nullable WatchUpdate changed(WatchChanges changes) {
@@ -108,7 +128,7 @@ final class WatchResponseAssembler {
             }
         }
         instances = next;
-        current = new WatchedInstances(changes.getToRevision(), next);
+        current = new WatchedInstances(changes.getToRevision(), next, current.cluster());
         return new WatchUpdate.Changed(
                 new InstanceChanges(changes.getFromRevision(), changes.getToRevision(), changes.getCoalesced(), events),
                 current);

@@ -16,12 +16,15 @@ public sealed interface WatchUpdate {
      * @param current the instances in the snapshot
      * @param cluster the cluster that sent the snapshot
      * @param emptyReasons by service name, the reason that the registry gave for a requested service having no matching instance
+     * @param authoritative true if missing instances must not be retained: the watch has failed over, or it reads a mirror, in which the
+     *     node has already retained them
      */
     record Synced(
             WatchedInstances previous,
             WatchedInstances current,
             ClusterIdentity cluster,
-            Map<String, EmptyReason> emptyReasons)
+            Map<String, EmptyReason> emptyReasons,
+            boolean authoritative)
             implements WatchUpdate {
         public Synced {
             emptyReasons = Map.copyOf(emptyReasons);

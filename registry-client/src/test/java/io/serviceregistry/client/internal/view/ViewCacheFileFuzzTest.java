@@ -72,7 +72,8 @@ class ViewCacheFileFuzzTest {
     void save() throws IOException {
         logger.setLevel(Level.OFF); // each input would log a stack trace
         views = new ViewCacheFile(directory, ViewQuery.of("payments"));
-        views.save(new CachedServiceViewFile(new ClusterIdentity("cluster", 7), 42, List.of(INSTANCE), Instant.EPOCH));
+        views.save(new CachedServiceViewFile(
+                new ClusterIdentity("cluster", 7), "west", 42, List.of(INSTANCE), Instant.EPOCH));
         try (Stream<Path> files = Files.list(directory)) {
             file = files.findFirst().orElseThrow();
         }

@@ -50,7 +50,7 @@ class ViewCacheFileTest {
             0,
             null);
     private static final CachedServiceViewFile SAVED = new CachedServiceViewFile(
-            new ClusterIdentity("cluster", 7), 42, List.of(FULL), Instant.parse("2026-01-01T00:00:00.123Z"));
+            new ClusterIdentity("cluster", 7), "west", 42, List.of(FULL), Instant.parse("2026-01-01T00:00:00.123Z"));
 
     @TempDir
     private Path directory;
@@ -122,7 +122,8 @@ class ViewCacheFileTest {
                 0,
                 null);
         ViewCacheFile file = new ViewCacheFile(directory, QUERY);
-        file.save(new CachedServiceViewFile(new ClusterIdentity("cluster", 7), 1, List.of(strange), Instant.EPOCH));
+        file.save(new CachedServiceViewFile(
+                new ClusterIdentity("cluster", 7), "west", 1, List.of(strange), Instant.EPOCH));
         Instance loaded = file.load().orElseThrow().instances().get(0);
         assertThat(loaded.healthy()).isFalse();
         assertThat(loaded.status()).isEqualTo(EffectiveStatus.UNRECOGNIZED);

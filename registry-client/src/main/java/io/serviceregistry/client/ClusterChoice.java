@@ -1,0 +1,69 @@
+package io.serviceregistry.client;
+
+import java.util.Objects;
+
+/**
+ * Selects the cluster whose instances a query returns. A node serves a remote cluster from its mirror, without contacting that cluster.
+ *
+ * @param name the name of a remote cluster or the id of the local one, or empty if no cluster is named
+ * @param minHealthy with failover, the number of healthy matching instances that a cluster needs in order to be chosen; otherwise 0
+ */
+public record ClusterChoice(String name, int minHealthy) {
+
+    /** The default: the cluster to which the client connects, or the home of the namespace if it has one. */
+    public static final ClusterChoice DEFAULT = new ClusterChoice("", 0);
+
+    private static final int MAX_MIN_HEALTHY = 100_000;
+
+    public ClusterChoice {
+        Objects.requireNonNull(name, "name");
+        if (minHealthy != 0) {
+            requireInRange(minHealthy);
+            if (!name.isEmpty()) {
+                throw new IllegalArgumentException("cluster: " + name + " (expected: a cluster or failover, not both)");
+            }
+        }
+    }
+
+    /** Returns the choice of one cluster, by the name of a remote or the id of the local cluster. An empty name means {@link #DEFAULT}. */
+    public static ClusterChoice named(String name) {
+        return new ClusterChoice(name, 0);
+    }
+
+    /**
+     * Returns the choice of the first of these groups that has at least {@code minHealthy} healthy matching instances: the local instances
+     * with a valid lease, each fresh mirror in the configured order, the local instances that self-preservation retains, and each stale
+     * mirror. If none has enough, the first with any healthy instance is chosen. Groups are never merged.
+     *
+     * <p>A cluster of a release without federation has no remotes, so its own instances are returned.
+     *
+     * @throws IllegalArgumentException unless {@code minHealthy} is between 1 and 100,000
+     */
+    public static ClusterChoice failover(int minHealthy) {
+        requireInRange(minHealthy);
+        return new ClusterChoice("", minHealthy);
+    }
+
+    /** Returns true if this choice names one cluster. */
+    public boolean isNamed() {
+        return !name.isEmpty();
+    }
+
+    /** Returns true if this choice requests failover. */
+    public boolean isFailover() {
+        return minHealthy > 0;
+    }
+
+    /** Replaces a linearizable read with a local one if this choice may select a mirror, which cannot serve it. */
+    ReadOptions adapt(ReadOptions read) {
+        return equals(DEFAULT) || read.consistency() != ReadOptions.Consistency.LINEARIZABLE
+                ? read
+                : ReadOptions.local();
+    }
+
+    private static void requireInRange(int minHealthy) {
+        if (minHealthy < 1 || minHealthy > MAX_MIN_HEALTHY) {
+            throw new IllegalArgumentException("minHealthy: " + minHealthy + " (expected: 1.." + MAX_MIN_HEALTHY + ')');
+        }
+    }
+}
