@@ -89,9 +89,10 @@ class ArchitectureTest {
         cluster:    common permission command kernel lease
         lock:       common permission command kernel lease
         kv:         common permission command kernel lock
+        federation: common permission command kernel
         change:     common catalog
-        state:      common permission command kernel access lease catalog cluster lock kv change
-        view:       common permission command kernel access lease catalog cluster lock kv state
+        state:      common permission command kernel access lease catalog cluster lock kv federation change
+        view:       common permission command kernel access lease catalog cluster lock kv federation state
         """;
 
     @ArchTest

@@ -9,6 +9,7 @@ import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
 import io.serviceregistry.node.api.operation.WatchOperations;
@@ -26,4 +27,5 @@ public record ApiOperations(
         GrantOperations granting,
         ServiceHistoryReader history,
         LockOperations locks,
-        KeyValueOperations keys) {}
+        KeyValueOperations keys,
+        RemoteOperations remotes) {}

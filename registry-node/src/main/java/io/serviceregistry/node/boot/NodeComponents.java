@@ -18,6 +18,7 @@ import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
 import io.serviceregistry.node.api.operation.WatchOperations;
@@ -271,7 +272,14 @@ final class NodeComponents {
                 new GrantOperations(roster.id(), auth, reads, submissions, admission),
                 new ServiceHistoryReader(roster.id(), reads, admission),
                 new LockOperations(roster.id(), submissions, blockingReads),
-                new KeyValueOperations(roster.id(), config.kv().enabled(), submissions, blockingReads));
+                new KeyValueOperations(roster.id(), config.kv().enabled(), submissions, blockingReads),
+                new RemoteOperations(
+                        config.cluster().configuredId(),
+                        config.consul().datacenter(),
+                        mirrors,
+                        reads,
+                        submissions,
+                        admission));
     }
 
     private Collection<String> votersIfLeading() {

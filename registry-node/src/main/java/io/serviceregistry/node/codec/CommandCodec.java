@@ -26,6 +26,7 @@ public final class CommandCodec {
         ClusterCodec.register(FORMATS);
         LockCodec.register(FORMATS);
         KeyValueCodec.register(FORMATS);
+        FederationCodec.register(FORMATS);
     }
 
     private CommandCodec() {}

@@ -64,6 +64,7 @@ public final class StateImageCodec {
         writer.writeAll(image.history(), row -> next().setDeed(CatalogRecordCodec.toProto(row)));
         writeLocks(image.locks(), writer);
         writeKeys(image.keys(), writer);
+        writer.writeAll(image.federation().byName(), row -> next().setRemote(FederationCodec.toProto(row)));
         writer.end();
     }
 

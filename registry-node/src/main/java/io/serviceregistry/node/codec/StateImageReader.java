@@ -15,6 +15,8 @@ import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.FederationImage;
+import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
@@ -77,6 +79,7 @@ final class StateImageReader {
             new PresortedMapBuilder<>(KeyRevision::key);
     private final PresortedMapBuilder<QualifiedName, KeyLockDelay> lockDelays =
             new PresortedMapBuilder<>(KeyLockDelay::key);
+    private final PresortedMapBuilder<String, RemoteCluster> remotes = new PresortedMapBuilder<>(RemoteCluster::name);
     private final Map<String, String> clientIds = new HashMap<>();
     private SnapshotHeader header = SnapshotHeader.getDefaultInstance();
     private @Nullable PendingService pending;
@@ -199,6 +202,7 @@ final class StateImageReader {
             case PREFIX_TOMBSTONE ->
                 prefixTombstones.append(KeyValueCodec.tombstone(proto.getPrefixTombstone()), proto);
             case LOCK_DELAY -> lockDelays.append(KeyValueCodec.lockDelay(proto.getLockDelay()), proto);
+            case REMOTE -> remotes.append(FederationCodec.remote(proto.getRemote()), proto);
             case END -> end(proto.getEnd());
             case RECORD_NOT_SET -> throw corrupt(proto, "record is missing");
         }
@@ -272,6 +276,7 @@ final class StateImageReader {
                         TreePMap.fromSortedMap(tombstones),
                         TreePMap.fromSortedMap(prefixTombstones),
                         TreePMap.fromSortedMap(lockDelays)),
+                FederationImage.of(TreePMap.fromSortedMap(remotes)),
                 0);
         RegistryState state = new RegistryState(read);
         long digest = state.image().digest();

@@ -52,6 +52,7 @@ import io.serviceregistry.node.core.permission.CallerIdentity;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.proto.log.v1.SnapshotRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -80,6 +81,15 @@ class GoldenFormatTest {
     private static final String CLUSTER = "cluster-1";
     private static final int FILE_HEADER_BYTES = 12;
     private static final int FILE_FOOTER_BYTES = 48;
+
+    /** The commands of each feature level that adds a domain. */
+    private static final Map<Integer, List<Command>> DOMAIN_COMMANDS = Map.of(
+            FeatureLevel.LOCKS,
+            LockAndKeySamples.LOCK_COMMANDS,
+            FeatureLevel.KEY_VALUE,
+            LockAndKeySamples.KEY_COMMANDS,
+            FeatureLevel.FEDERATION,
+            RemoteSamples.COMMANDS);
 
     @TempDir
     Path directory;
@@ -160,12 +170,12 @@ class GoldenFormatTest {
     }
 
     @Test
-    void levels7And8MatchTheGoldenFiles() throws IOException {
-        for (int level : List.of(FeatureLevel.LOCKS, FeatureLevel.KEY_VALUE)) {
-            GoldenHexFile entries = entryFile("entry-level" + level + ".hex", lockOrKeyEntry(level));
+    void levels7To9MatchTheGoldenFiles() throws IOException {
+        for (int level : DOMAIN_COMMANDS.keySet()) {
+            GoldenHexFile entries = entryFile("entry-level" + level + ".hex", domainEntry(level));
             assertThat(entries.text()).isEqualTo(entries.golden());
             assertThat(LogEntryCodec.decode(ByteBuffer.wrap(entries.goldenBytes())))
-                    .isEqualTo(lockOrKeyEntry(level));
+                    .isEqualTo(domainEntry(level));
             assertSnapshotOfLevel(level);
         }
     }
@@ -180,8 +190,9 @@ class GoldenFormatTest {
                 entryWithGrants(),
                 entryWithProbes(),
                 bootstrapEntry(),
-                lockOrKeyEntry(FeatureLevel.LOCKS),
-                lockOrKeyEntry(FeatureLevel.KEY_VALUE))) {
+                domainEntry(FeatureLevel.LOCKS),
+                domainEntry(FeatureLevel.KEY_VALUE),
+                domainEntry(FeatureLevel.FEDERATION))) {
             byte[] logged = LogEntryCodec.encode(proposed);
 
             assertThat(committed.read(ByteBuffer.wrap(logged), proposed))
@@ -207,10 +218,9 @@ class GoldenFormatTest {
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithGrants())), present);
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithProbes())), present);
         addPresent(io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(bootstrapEntry())), present);
-        for (int level : List.of(FeatureLevel.LOCKS, FeatureLevel.KEY_VALUE)) {
+        for (int level : DOMAIN_COMMANDS.keySet()) {
             addPresent(
-                    io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(lockOrKeyEntry(level))),
-                    present);
+                    io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(domainEntry(level))), present);
         }
         for (int level = 2; level <= FeatureLevel.NEWEST; level++) {
             records(snapshotFile("snapshot-level" + level + ".hex", SampleStateImages.withEverything(level))
@@ -230,9 +240,9 @@ class GoldenFormatTest {
         List<Message> variants = withUnknownFields(golden);
         variants.addAll(withUnknownFields(
                 io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(entryWithProbes()))));
-        for (int level : List.of(FeatureLevel.LOCKS, FeatureLevel.KEY_VALUE)) {
+        for (int level : DOMAIN_COMMANDS.keySet()) {
             variants.addAll(withUnknownFields(
-                    io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(lockOrKeyEntry(level)))));
+                    io.serviceregistry.proto.log.v1.Entry.parseFrom(LogEntryCodec.encode(domainEntry(level)))));
         }
         assertThat(variants).hasSizeGreaterThan(40);
         for (Message variant : variants) {
@@ -353,9 +363,8 @@ class GoldenFormatTest {
         return new LogEntry(7, 86_400_000, List.of(LoggedCommand.internal(new FoundCluster(1_800_000_000_000_123L))));
     }
 
-    private static LogEntry lockOrKeyEntry(int level) {
-        List<Command> commands =
-                level == FeatureLevel.LOCKS ? LockAndKeySamples.LOCK_COMMANDS : LockAndKeySamples.KEY_COMMANDS;
+    private static LogEntry domainEntry(int level) {
+        List<Command> commands = DOMAIN_COMMANDS.get(level);
         return new LogEntry(
                 7, 86_400_000, commands.stream().map(LoggedCommand::internal).toList());
     }

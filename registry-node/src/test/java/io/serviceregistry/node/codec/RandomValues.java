@@ -48,6 +48,10 @@ import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.FederationImage;
+import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.core.federation.RemoveRemote;
+import io.serviceregistry.node.core.federation.SetRemote;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kv.ByteValue;
@@ -84,6 +88,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -115,7 +120,7 @@ final class RandomValues {
         return new LoggedCommand(
                 request,
                 number(),
-                bareCommand(random.nextInt(26)),
+                bareCommand(random.nextInt(28)),
                 orNull(() -> new CallerIdentity(list(3, this::text), text(), text(), text())));
     }
 
@@ -159,8 +164,29 @@ final class RandomValues {
                                 .limit(1 + random.nextInt(4))
                                 .toList());
             case 25 -> new SetKeyValueLimits(limits());
+            case 26 -> new SetRemote(remote(), random.nextBoolean());
+            case 27 -> new RemoveRemote(text());
             default -> throw new IllegalArgumentException("kind: " + kind);
         };
+    }
+
+    FederationImage federation() {
+        return FederationImage.of(TreePMap.from(list(4, this::remote).stream()
+                .collect(Collectors.toMap(RemoteCluster::name, remote -> remote, (first, second) -> first))));
+    }
+
+    private RemoteCluster remote() {
+        return new RemoteCluster(
+                text(),
+                list(3, this::text),
+                random.nextBoolean(),
+                text(),
+                text(),
+                text(),
+                list(3, this::text),
+                list(3, this::text),
+                smallNumber(),
+                smallNumber());
     }
 
     private DigestReport report() {

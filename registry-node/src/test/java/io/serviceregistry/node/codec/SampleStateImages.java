@@ -28,6 +28,7 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
@@ -40,6 +41,7 @@ import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.RemoteSamples;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -164,6 +166,9 @@ public final class SampleStateImages {
         if (featureLevel >= FeatureLevel.KEY_VALUE) {
             contents.keys = LockAndKeySamples.keys();
         }
+        if (featureLevel >= FeatureLevel.FEDERATION) {
+            contents.federation = RemoteSamples.image();
+        }
         contents.comparison = new DigestComparison(
                 4_700,
                 List.of(
@@ -200,6 +205,7 @@ public final class SampleStateImages {
         contents.comparison = values.comparison();
         contents.locks = values.locks();
         contents.keys = values.keys();
+        contents.federation = values.federation();
         return contents.image();
     }
 
@@ -256,6 +262,9 @@ public final class SampleStateImages {
         outcomes.add(new CommandOutcome.Renewed(List.of(14L, 16L), List.of(9L), List.of(3L, 4L)));
         for (RejectionReason reason : RejectionReason.values()) {
             if ((featureLevel < FeatureLevel.WIDE_OVERRIDES && SINCE_WIDE_OVERRIDES.contains(reason))
+                    || (featureLevel < FeatureLevel.FEDERATION
+                            && (reason == RejectionReason.INVALID_FIELD
+                                    || reason.number() >= RejectionReason.UNKNOWN_CLUSTER.number()))
                     || (featureLevel < FeatureLevel.KEY_VALUE
                             && reason.number() >= RejectionReason.CONDITION_FAILED.number())
                     || (featureLevel < FeatureLevel.LOCKS
@@ -285,6 +294,7 @@ public final class SampleStateImages {
         private DigestComparison comparison = DigestComparison.NONE;
         private LockImage locks = LockImage.EMPTY;
         private KeyValueImage keys = KeyValueImage.EMPTY;
+        private FederationImage federation = FederationImage.EMPTY;
         private AccessPolicy access = AccessPolicy.INITIAL;
         private TreePMap<Long, ChangeHistoryRecord> history = TreePMap.empty();
 
@@ -325,6 +335,7 @@ public final class SampleStateImages {
                     history,
                     locks,
                     keys,
+                    federation,
                     0);
             return new RegistryState(contents).image();
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.serviceregistry.node.core.catalog.Instance;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.state.Service;
+import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lock.LockImage;
@@ -80,6 +81,7 @@ class StateImageCodecTest {
                             reinserted(image.keys().tombstones(), random),
                             reinserted(image.keys().prefixTombstones(), random),
                             reinserted(image.keys().lockDelays(), random)),
+                    FederationImage.of(reinserted(image.federation().byName(), random)),
                     image.digest());
             assertThat(bytes(other)).as("seed %s", seed).isEqualTo(bytes(image));
         }

@@ -27,6 +27,7 @@ final class AlteredImages {
                 image.history(),
                 image.locks(),
                 image.keys(),
+                image.federation(),
                 image.digest());
     }
 
@@ -119,6 +120,7 @@ final class AlteredImages {
                 image.history(),
                 locks,
                 image.keys(),
+                image.federation(),
                 image.digest());
     }
 }

@@ -6,6 +6,8 @@ import io.serviceregistry.node.core.catalog.InstanceChange;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.federation.FederationChange;
+import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.state.RegistryState.ApplyResult;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -15,6 +17,7 @@ import java.util.TreeMap;
 /** Rebuilds the catalog from change sets alone, as a watcher would, and checks after each command that it equals the real state. */
 public final class ChangeSetReplay {
     private final SortedMap<InstanceKey, InstanceView> instances = new TreeMap<>();
+    private FederationImage federation = FederationImage.EMPTY;
     private long revision;
 
     /** Applies the changes of one command, and compares the rebuilt catalog with the state after that command. */
@@ -24,16 +27,21 @@ public final class ChangeSetReplay {
             assertThat(changes.revision()).as("one revision per change set").isEqualTo(revision + 1);
             assertThat(changes.timeMillis()).isEqualTo(after.timeMillis());
             assertThat(applied.result().position().revision()).isEqualTo(changes.revision());
-            if (after.access().revision() != changes.revision()) {
+            assertThat(changes.events(FederationChange.class))
+                    .hasSize(after.federation().equals(federation) ? 0 : 1);
+            if (after.access().revision() != changes.revision()
+                    && after.federation().equals(federation)) {
                 assertThat(changes.changes()).isNotEmpty();
             }
             assertThat(changes.changes().stream().map(InstanceChange::key))
                     .isSorted()
                     .doesNotHaveDuplicates();
             revision = changes.revision();
+            federation = after.federation();
             changes.changes().forEach(this::replay);
         }
         assertThat(after.revision()).isEqualTo(revision);
+        assertThat(after.federation()).isEqualTo(federation);
         assertThat(instances).as("the catalog that the changes explain").isEqualTo(catalog(after));
     }
 

@@ -66,6 +66,7 @@ public final class RandomLog {
     private final List<LoggedCommand> sent = new ArrayList<>();
     private final long[] sequences = new long[CLIENTS];
     private final List<LeaseExpiryCandidate> seenBefore = new ArrayList<>();
+    private final SplittableRandom remotes;
     private final RandomLockAndKeyCommands locksAndKeys;
     private final boolean extreme;
     private final boolean newest;
@@ -80,6 +81,7 @@ public final class RandomLog {
     private RandomLog(long seed, boolean extreme) {
         this.random = new SplittableRandom(seed);
         this.locksAndKeys = new RandomLockAndKeyCommands(random, this::number);
+        this.remotes = new SplittableRandom(~seed);
         this.extreme = extreme;
         this.newest = seed % 2 == 0;
     }
@@ -115,6 +117,9 @@ public final class RandomLog {
         }
         if (image.featureLevel() >= FeatureLevel.LOCKS ? !oneIn(4) : oneIn(30)) {
             commands.add(random.nextInt(commands.size() + 1), logged(locksAndKeys.next(image), image));
+        }
+        if (remotes.nextInt(image.featureLevel() >= FeatureLevel.FEDERATION ? 6 : 60) == 0) {
+            commands.add(LoggedCommand.internal(RemoteSamples.randomCommand(remotes, image)));
         }
         for (Lease lease : image.leases().values()) {
             if (oneIn(4)) {

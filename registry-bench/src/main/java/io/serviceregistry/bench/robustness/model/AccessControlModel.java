@@ -47,6 +47,10 @@ record AccessControlModel(ModelState state) {
                         !command.hasCaller() && command.getSetClosed().getClosed();
                 yield enforcedByLeader ? Optional.empty() : authorize(caller, Verb.VERB_ADMIN, ALL, ALL);
             }
+            case SET_REMOTE, REMOVE_REMOTE ->
+                authorize(caller, Verb.VERB_ADMIN, ALL, ALL)
+                        .filter(denial ->
+                                state.access.getClosed() || denial == ErrorReason.ERROR_REASON_UNAUTHENTICATED);
             case OPEN_SESSION -> authorizeLock(command.getOpenSession().getName(), caller);
             case CLOSE_SESSION ->
                 authorize(caller, Verb.VERB_LOCK, command.getCloseSession().getNamespace(), rule -> true)

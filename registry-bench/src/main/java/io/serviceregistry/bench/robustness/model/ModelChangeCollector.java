@@ -40,7 +40,9 @@ final class ModelChangeCollector {
     }
 
     boolean changedAnything() {
-        return !touched.isEmpty() || state.access.getRevision() == revisionAfter();
+        return !touched.isEmpty()
+                || state.access.getRevision() == revisionAfter()
+                || state.remotesRevision == revisionAfter();
     }
 
     long revisionAfter() {

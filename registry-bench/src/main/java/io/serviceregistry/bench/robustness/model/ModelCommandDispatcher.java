@@ -2,6 +2,7 @@ package io.serviceregistry.bench.robustness.model;
 
 import io.serviceregistry.proto.log.v1.LoggedCommand;
 import io.serviceregistry.proto.log.v1.Outcome;
+import io.serviceregistry.proto.v1.ErrorReason;
 
 /**
  * Dispatches one command to the model of its domain, after it has passed authorization and deduplication. Follows
@@ -14,6 +15,10 @@ record ModelCommandDispatcher(
         ReadModel reads,
         AccessControlModel grants) {
     Outcome perform(LoggedCommand command) {
+        FederationModel federation = new FederationModel(state);
+        if (federation.isMisdirected(command)) {
+            return ModelOutcomes.rejected(ErrorReason.ERROR_REASON_WRONG_CLUSTER);
+        }
         HealthCheckModel checks = new HealthCheckModel(state);
         LeaseModel leases = new LeaseModel(state, changes, preservation, checks);
         RegistrationModel registrations = new RegistrationModel(state, changes, preservation, leases, checks);
@@ -37,8 +42,8 @@ record ModelCommandDispatcher(
                 state.limits = command.getSetKeyValueLimits();
                 yield ModelOutcomes.DONE;
             }
-            case SET_REMOTE, REMOVE_REMOTE ->
-                throw new IllegalArgumentException("the model does not support feature level 9");
+            case SET_REMOTE -> federation.set(command.getSetRemote());
+            case REMOVE_REMOTE -> federation.remove(command.getRemoveRemote().getName());
             case BEGIN_TERM -> {
                 if (command.getBeginTerm().getProposerTerm() == state.term) {
                     state.startedTerm = state.term;

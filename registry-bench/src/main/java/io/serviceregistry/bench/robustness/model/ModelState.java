@@ -12,6 +12,7 @@ import io.serviceregistry.proto.log.v1.LapseRecord;
 import io.serviceregistry.proto.log.v1.LeaseRecord;
 import io.serviceregistry.proto.log.v1.LockClaimRecord;
 import io.serviceregistry.proto.log.v1.LoggedCommand;
+import io.serviceregistry.proto.log.v1.RemoteRecord;
 import io.serviceregistry.proto.log.v1.RequestRecord;
 import io.serviceregistry.proto.log.v1.SessionRecord;
 import io.serviceregistry.proto.log.v1.SnapshotHeader;
@@ -91,6 +92,11 @@ final class ModelState {
     final SortedMap<ModelName, Long> tombstones = new TreeMap<>();
     final SortedMap<ModelName, Long> prefixTombstones = new TreeMap<>();
     final SortedMap<ModelName, Long> lockDelays = new TreeMap<>();
+
+    final SortedMap<String, RemoteRecord> remotes = new TreeMap<>();
+
+    /** The revision at which a command last changed the remotes. Not part of a snapshot. */
+    long remotesRevision;
 
     /**
      * The command of each deduplicated request. Absent for requests loaded from a snapshot, which stores only a node-specific fingerprint.
@@ -241,6 +247,7 @@ final class ModelState {
                 lockDelays.put(
                         ModelName.of(record.getLockDelay().getKey()),
                         record.getLockDelay().getUntilMillis());
+            case REMOTE -> remotes.put(record.getRemote().getName(), record.getRemote());
             case AGREEMENT, DEED, END -> {}
             case RECORD_NOT_SET -> throw new IllegalArgumentException("snapshot record without content");
         }

@@ -105,6 +105,7 @@ public final class RegistryModel {
             case REVOKE_GRANT, SET_CLOSED -> ACCESS_CONTROL_LEVEL;
             case OPEN_SESSION, CLOSE_SESSION, ACQUIRE_LOCK, RELEASE_LOCK -> LockModel.LEVEL;
             case KEY_TRANSACTION, SET_KEY_VALUE_LIMITS -> KeyValueModel.LEVEL;
+            case SET_REMOTE, REMOVE_REMOTE -> FederationModel.LEVEL;
             case RENEW -> command.getRenew().getRightsBefore() == 0 ? ModelState.FIRST_LEVEL : ACCESS_CONTROL_LEVEL;
             case REPORT_CHECK, REMOVE_CRITICAL -> HealthCheckModel.LEVEL;
             case REGISTER -> HealthCheckModel.levelOf(spec.getChecksList(), spec.hasOrigin());

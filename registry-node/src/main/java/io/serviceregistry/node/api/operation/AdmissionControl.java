@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  */
 public final class AdmissionControl {
     /** Maximum time to wait for the leader to confirm a denial, for requests that need no quorum. */
-    private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(1);
+    static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(1);
 
     /** Maximum number of locally denied requests that wait for confirmation by the leader. Each may retain a command. */
     static final int MAX_PENDING_DENIALS = 2_000;
@@ -148,8 +148,13 @@ public final class AdmissionControl {
 
     /** Authorizes a request before it is proposed or waits, so that unauthorized callers cause no log writes and occupy no read slots. */
     CompletableFuture<?> authorizeInAdvance(AdmittedRequest ticket) {
-        return ticket.isAllowedBy(views.current())
-                ? CompletableFuture.completedFuture(null)
+        CatalogView view = views.current();
+        if (ticket.isAllowedBy(view)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // The clients of another cluster must find their home even if this cluster has no quorum.
+        return ticket.isMisdirected(view)
+                ? authorizeLocally(ticket)
                 : confirmedView(ticket, ticket.caller().timeout()).thenApply(ticket::require);
     }
 

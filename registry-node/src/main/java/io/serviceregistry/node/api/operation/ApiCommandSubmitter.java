@@ -15,8 +15,10 @@ import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.command.RequestId;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.lock.SessionCommand;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.replication.WritePriority;
@@ -28,6 +30,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Submits the commands of API operations to the Raft log, after admitting them and adding a request id and a deadline. Thread-safe. */
@@ -61,17 +64,31 @@ public final class ApiCommandSubmitter {
      */
     CompletableFuture<CommandResult> submit(
             ApiCaller caller, ApiRequestKind action, WritePriority lane, @Nullable RequestId request, Command command) {
+        return submit(caller, action, lane, request, command, admission::authorizeInAdvance);
+    }
+
+    /** Submits a command once {@code precheck} has completed, which must authorize the request. Its failure fails the request. */
+    CompletableFuture<CommandResult> submit(
+            ApiCaller caller,
+            ApiRequestKind action,
+            WritePriority lane,
+            @Nullable RequestId request,
+            Command command,
+            Function<AdmittedRequest, CompletableFuture<?>> precheck) {
         if (request != null) {
             InstanceValidator.request("request_id", request);
         }
-        AdmittedRequest ticket = admission.admit(caller, action, needs(command));
+        AdmittedRequest admitted = admission.admit(caller, action, needs(command));
+        // A retry gets the outcome of its first attempt, even if the namespace has moved since.
+        AdmittedRequest ticket = admitted.isMisdirected(views.current()) && isCompleted(request, views.current())
+                ? admitted.ignoringHomes()
+                : admitted;
         int level = views.current().image().featureLevel();
         if (command.requiredLevel() > level) {
             // Checked before the command is logged, because a member that runs an older version would halt on it.
             throw new FeatureLevelRequiredException(command.requiredLevel(), level);
         }
-        CompletableFuture<CommandResult> result = admission
-                .authorizeInAdvance(ticket)
+        CompletableFuture<CommandResult> result = precheck.apply(ticket)
                 .thenCompose(allowed -> write(
                         ticket,
                         lane,
@@ -123,8 +140,13 @@ public final class ApiCommandSubmitter {
             }
         });
         return written.thenCompose(result -> {
-            if (!(result.outcome() instanceof CommandOutcome.Rejected rejected)
-                    || !rejected.reason().isAccessDenied()) {
+            if (!(result.outcome() instanceof CommandOutcome.Rejected rejected)) {
+                return CompletableFuture.completedFuture(result);
+            }
+            if (rejected.reason() == RejectionReason.WRONG_CLUSTER) {
+                return failWithHome(ticket.checkingHomes(), result);
+            }
+            if (!rejected.reason().isAccessDenied()) {
                 return CompletableFuture.completedFuture(result);
             }
             if (rejected.detail() != 0) {
@@ -138,6 +160,27 @@ public final class ApiCommandSubmitter {
                     ? AuthorizationException.invalidToken(ticket.identity())
                     : AuthorizationException.missingPermission(ticket.identity(), describeNeeds(command));
         });
+    }
+
+    /**
+     * Fails with the addresses of the home that apply has found, which this node may not have applied yet. Returns the rejection if the
+     * namespace has moved back meanwhile.
+     */
+    private CompletableFuture<CommandResult> failWithHome(AdmittedRequest ticket, CommandResult rejection) {
+        return admission
+                .confirmedView(ticket, ticket.caller().timeoutAtMost(AdmissionControl.CONFIRM_TIMEOUT))
+                .handle((confirmed, failure) -> {
+                    ticket.require(views.current());
+                    return rejection;
+                });
+    }
+
+    /** Returns true if a view has the outcome of an earlier attempt of the request. */
+    static boolean isCompleted(@Nullable RequestId request, CatalogView view) {
+        return request != null
+                && view.image()
+                        .requests()
+                        .containsKey(new CompletedRequest.Key(request.clientId(), request.sequence()));
     }
 
     /** Converts a rejection by the state machine into a {@link CommandRejectedException}. */

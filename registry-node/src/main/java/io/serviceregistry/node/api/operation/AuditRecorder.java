@@ -3,6 +3,7 @@ package io.serviceregistry.node.api.operation;
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.error.WrongClusterException;
 import io.serviceregistry.node.auth.AuditLog;
 import io.serviceregistry.node.core.access.RevokeGrant;
 import io.serviceregistry.node.core.access.SetClosed;
@@ -15,6 +16,9 @@ import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.catalog.command.SetOverride;
 import io.serviceregistry.node.core.catalog.command.UpdateInstance;
 import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.core.federation.RemoveRemote;
+import io.serviceregistry.node.core.federation.SetRemote;
 import io.serviceregistry.node.core.kv.KeyTransaction;
 import io.serviceregistry.node.core.lock.AcquireLock;
 import io.serviceregistry.node.core.lock.CloseSession;
@@ -52,6 +56,8 @@ record AuditRecorder(
     private void logFailure(AuditLog auditLog, @Nullable Throwable failure) {
         if (failure instanceof AuthorizationException denied) {
             auditLog.addDenial(caller, description.get(), denied.reason().name());
+        } else if (failure instanceof WrongClusterException) {
+            auditLog.addDenial(caller, description.get(), "WRONG_CLUSTER");
         } else if (failure instanceof NoQuorumException) {
             auditLog.addDenial(caller, description.get(), "NO_QUORUM");
         } else if (failure instanceof TooManyWaitingReadsException) {
@@ -110,6 +116,14 @@ record AuditRecorder(
         }
         if (command instanceof SetClosed mode) {
             return mode.enforced() ? "close the registry" : "open the registry";
+        }
+        if (command instanceof SetRemote set) {
+            RemoteCluster remote = set.remote();
+            return "set " + remote + ", mirroring " + remote.namespaces() + ", home of "
+                    + remote.homeNamespaces().size() + " namespaces";
+        }
+        if (command instanceof RemoveRemote remove) {
+            return "remove remote " + remove.name();
         }
         if (command instanceof OpenSession open) {
             return "open session " + open.spec().name();

@@ -2,6 +2,7 @@ package io.serviceregistry.node.api.request;
 
 import io.serviceregistry.node.api.error.AuthorizationException;
 import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.error.WrongClusterException;
 import io.serviceregistry.node.auth.AuthServices;
 import io.serviceregistry.node.auth.AuthenticationResult;
 import io.serviceregistry.node.core.access.AccessPolicy;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An admitted request: its caller and the permissions that it needs. These are checked against the state that serves the request, so a
  * ticket cannot become stale. Thread-safe.
+ *
+ * <p>The scopes of the permissions also name the request's namespaces. A state in which the home of one of them is a remote cluster does
+ * not allow the request, unless the ticket is {@link #ignoringHomes}.
  */
 public final class AdmittedRequest {
     private record CachedPermissions(AccessPolicy in, Optional<Permissions> rights) {}
@@ -26,6 +30,7 @@ public final class AdmittedRequest {
     private final AuthenticationResult proof;
     private final List<RequiredPermission> needs;
     private final AuthServices auth;
+    private final boolean checksHomes;
 
     /** Caches the caller's permissions, which a request checks about five times. Unsynchronized: a race only causes a recomputation. */
     private @Nullable CachedPermissions cached;
@@ -36,11 +41,32 @@ public final class AdmittedRequest {
             AuthenticationResult proof,
             List<RequiredPermission> needs,
             AuthServices auth) {
+        this(caller, action, proof, needs, auth, true);
+    }
+
+    private AdmittedRequest(
+            ApiCaller caller,
+            ApiRequestKind action,
+            AuthenticationResult proof,
+            List<RequiredPermission> needs,
+            AuthServices auth,
+            boolean checksHomes) {
+        this.checksHomes = checksHomes;
         this.caller = caller;
         this.action = action;
         this.proof = proof;
         this.needs = needs;
         this.auth = auth;
+    }
+
+    /** Returns a ticket that is also allowed in namespaces whose home is a remote cluster, as needed to read a mirror. */
+    public AdmittedRequest ignoringHomes() {
+        return new AdmittedRequest(caller, action, proof, needs, auth, false);
+    }
+
+    /** Returns a ticket that is allowed only in the namespaces of this cluster. */
+    public AdmittedRequest checkingHomes() {
+        return new AdmittedRequest(caller, action, proof, needs, auth, true);
     }
 
     public ApiCaller caller() {
@@ -85,25 +111,43 @@ public final class AdmittedRequest {
     }
 
     public boolean isAllowedBy(CatalogView view) {
-        return findPermissions(view)
-                .filter(rights -> firstMissing(rights) == null)
-                .isPresent();
+        return !isMisdirected(view)
+                && findPermissions(view)
+                        .filter(rights -> firstMissing(rights) == null)
+                        .isPresent();
     }
 
     /**
      * Returns the caller's permissions in a view.
      *
      * @throws AuthorizationException if they do not allow the request
+     * @throws WrongClusterException if the request belongs to another cluster. An authenticated caller needs no permission for this error,
+     *     because its grants for the namespace are in that cluster
      */
     public Permissions require(CatalogView view) {
         Permissions rights = findPermissions(view).orElseThrow(this::authenticationError);
         RequiredPermission firstMissing = firstMissing(rights);
+        String foreign = firstForeignNamespace(view);
+        if (foreign != null && (firstMissing == null || !isAnonymousUnderAccessControl(rights))) {
+            throw new WrongClusterException(
+                    foreign, view.federation().homeOf(foreign).orElseThrow(), !isAnonymousUnderAccessControl(rights));
+        }
         if (firstMissing != null) {
             throw proof.credentialError().isPresent()
                     ? authenticationError()
                     : AuthorizationException.missingPermission(identity(), firstMissing.toString());
         }
         return rights;
+    }
+
+    /** Returns true if the request reads or writes a namespace whose home is a remote cluster. */
+    public boolean isMisdirected(CatalogView view) {
+        return firstForeignNamespace(view) != null;
+    }
+
+    /** Returns true if access control is enforced and the caller has not authenticated. It may not learn the addresses of remote clusters. */
+    public boolean isAnonymousUnderAccessControl(Permissions rights) {
+        return !rights.unenforced() && identity().isAnonymous();
     }
 
     /** Returns true if missing permissions are tracked. Without an operators file or any grant, no caller could request the report. */
@@ -124,6 +168,17 @@ public final class AdmittedRequest {
                 auth.missingPermissions().track(proof, action.label(), need);
             }
         }
+    }
+
+    private @Nullable String firstForeignNamespace(CatalogView view) {
+        if (checksHomes && view.federation().hasHomes()) {
+            for (RequiredPermission need : needs) {
+                if (view.federation().homeOf(need.scope().namespace()).isPresent()) {
+                    return need.scope().namespace();
+                }
+            }
+        }
+        return null;
     }
 
     private @Nullable RequiredPermission firstMissing(Permissions rights) {

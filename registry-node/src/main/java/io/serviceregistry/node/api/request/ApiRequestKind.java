@@ -23,6 +23,8 @@ public enum ApiRequestKind {
     WRITE_KEYS(true, CallerRateLimiter.Kind.WRITES),
     /** Changes permissions. */
     GRANT(true, CallerRateLimiter.Kind.WRITES),
+    /** Adds, changes or removes a remote cluster. */
+    CHANGE_REMOTES(true, CallerRateLimiter.Kind.WRITES),
     /** Downloads a backup of the whole state. */
     BACK_UP(true, CallerRateLimiter.Kind.READS),
     /** Changes the cluster membership or the leader. */

@@ -1,6 +1,8 @@
 package io.serviceregistry.node.api.view;
 
 import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.error.WrongClusterException;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.core.access.Permissions;
 import io.serviceregistry.node.core.permission.AccessScope;
@@ -14,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Enforces permissions on an open watch. The watch is cancelled if the set of services that its caller may see changes, or if the
- * credentials expire. Other permission changes do not affect it, so enabling access control causes no reconnect storm. Thread-safe.
+ * credentials expire, or if its namespace moves to another cluster. Other permission changes do not affect it, so enabling access control causes no reconnect storm. Thread-safe.
  */
 public final class CallerWatchAuthorizer implements WatchAuthorizer {
     /** Interval for recording a watch's missing permissions again, as the watch may be weeks old when an operator requests the report. */
@@ -70,6 +72,13 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
 
     @Override
     public Optional<RuntimeException> findDenial(CatalogView newest) {
+        if (ticket.isMisdirected(newest)) {
+            try {
+                ticket.require(newest);
+            } catch (WrongClusterException | AuthorizationException | NotServingException denial) {
+                return Optional.of(denial);
+            }
+        }
         long revision = newest.image().access().revision();
         if (!ticket.proof().stillValid().getAsBoolean()
                 || (revision != checkedAtRevision && !hasSameVisibility(newest))) {

@@ -2,6 +2,8 @@ package io.serviceregistry.node.core.command;
 
 /** The reason why a command was rejected. The numbers match the public {@code ErrorReason} and are stored in snapshots. */
 public enum RejectionReason {
+    /** The command keeps the token of a remote cluster that does not exist, or whose token would reach other servers than before. */
+    INVALID_FIELD(1),
     INSTANCE_NOT_FOUND(2),
     /** The instance is already registered. The detail is its lease id. */
     INSTANCE_EXISTS(3),
@@ -59,7 +61,15 @@ public enum RejectionReason {
     /** The key-value store has reached its maximum number of keys. The detail is the limit. */
     TOO_MANY_KEYS(48),
     /** A value exceeds the maximum size in bytes. The detail is the limit. */
-    VALUE_TOO_LARGE(49);
+    VALUE_TOO_LARGE(49),
+    /** No remote cluster has the name. */
+    UNKNOWN_CLUSTER(51),
+    /** The home of the command's namespace is a remote cluster. */
+    WRONG_CLUSTER(53),
+    /** The limit of remote clusters is reached. The detail is the limit. */
+    TOO_MANY_REMOTES(55),
+    /** A namespace has another home, or data in this cluster. The detail is its zero-based index among the command's home namespaces. */
+    NAMESPACE_IN_USE(56);
 
     private final int number;
 

@@ -36,8 +36,11 @@ public final class FeatureLevel {
     /** The feature level that adds the key-value store and the permissions to use it. */
     public static final int KEY_VALUE = 8;
 
+    /** The feature level that adds remote clusters and the homes of namespaces. */
+    public static final int FEDERATION = 9;
+
     /** The highest feature level that this version supports. The meaning of an existing level never changes. */
-    public static final int NEWEST = KEY_VALUE;
+    public static final int NEWEST = FEDERATION;
 
     private FeatureLevel() {}
 }

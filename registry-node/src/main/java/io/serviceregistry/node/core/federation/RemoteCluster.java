@@ -1,5 +1,6 @@
 package io.serviceregistry.node.core.federation;
 
+import io.serviceregistry.node.core.common.Fingerprint;
 import java.util.List;
 
 /**
@@ -23,11 +24,41 @@ public record RemoteCluster(
         List<String> namespaces,
         List<String> homeNamespaces,
         int maxInstances,
-        int priority) {
+        int priority)
+        implements Fingerprint.Part {
+    /** The largest priority. */
+    public static final int MAX_PRIORITY = 1_000_000;
+
     public RemoteCluster {
         addresses = List.copyOf(addresses);
         namespaces = List.copyOf(namespaces);
         homeNamespaces = List.copyOf(homeNamespaces);
+    }
+
+    public RemoteCluster withToken(String newToken) {
+        return new RemoteCluster(
+                name, addresses, tls, caPem, serverName, newToken, namespaces, homeNamespaces, maxInstances, priority);
+    }
+
+    public RemoteCluster withPriority(int newPriority) {
+        return new RemoteCluster(
+                name, addresses, tls, caPem, serverName, token, namespaces, homeNamespaces, maxInstances, newPriority);
+    }
+
+    @Override
+    public void addTo(Fingerprint fingerprint) {
+        fingerprint
+                .add(name)
+                .add(tls)
+                .add(caPem)
+                .add(serverName)
+                .add(token)
+                .add(maxInstances)
+                .add(priority);
+        for (List<String> list : List.of(addresses, namespaces, homeNamespaces)) {
+            fingerprint.add(list.size());
+            list.forEach(fingerprint::add);
+        }
     }
 
     /** Omits the token. */

@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.command.LogEntryHeader;
 import io.serviceregistry.node.core.command.LoggedCommand;
 import io.serviceregistry.node.core.common.Change;
 import io.serviceregistry.node.core.common.ChangeTopic;
+import io.serviceregistry.node.core.federation.state.FederationDomain;
 import io.serviceregistry.node.core.kernel.ApplyContext;
 import io.serviceregistry.node.core.kernel.IdempotencyTable;
 import io.serviceregistry.node.core.kernel.StateMachineKernel;
@@ -36,6 +37,7 @@ public final class RegistryState implements ReplicatedState {
     private final ClusterDomain cluster;
     private final LockDomain locks;
     private final KeyValueDomain keys;
+    private final FederationDomain federation;
     private final StateMachineKernel kernel;
 
     /** The topics of the current command. */
@@ -69,9 +71,11 @@ public final class RegistryState implements ReplicatedState {
         cluster = new ClusterDomain(context, leases, image.comparison());
         locks = new LockDomain(context, leases, image.locks(), topics::add);
         keys = new KeyValueDomain(context, locks, table::bootstrapId, image.keys(), topics::add);
+        federation = new FederationDomain(image.federation(), () -> image().usedNamespaces());
         StateMachineKernel.Authorizer authorizer =
                 logged -> access.authorize(logged, locks.sessionPermissions(logged.command()));
-        kernel = new StateMachineKernel(context, requests, authorizer, leases, catalog, access, cluster, locks, keys);
+        kernel = new StateMachineKernel(
+                context, requests, authorizer, leases, catalog, access, cluster, locks, keys, federation);
     }
 
     @Override
@@ -129,6 +133,7 @@ public final class RegistryState implements ReplicatedState {
                 catalog.history(),
                 locks.image(),
                 keys.image(),
+                federation.image(),
                 digest());
     }
 
@@ -144,7 +149,7 @@ public final class RegistryState implements ReplicatedState {
     /**
      * The result of applying a command, and the changes that it made.
      *
-     * @param changes null if the command changed neither the catalog nor the grants, and for a deduplicated retry
+     * @param changes null if the command did not change the catalog, the grants or the remote clusters, and for a deduplicated retry
      * @param topics the locks, sessions and keys that the command changed
      */
     public record ApplyResult(

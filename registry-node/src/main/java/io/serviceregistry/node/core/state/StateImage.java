@@ -10,7 +10,9 @@ import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.cluster.state.DigestComparison;
 import io.serviceregistry.node.core.common.ClusterSettings;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.common.QualifiedName;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.kernel.CompletedRequest;
 import io.serviceregistry.node.core.kernel.DeduplicationSession;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
@@ -18,6 +20,9 @@ import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
 import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.lock.LockImage;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.pcollections.TreePMap;
 
 /**
@@ -43,6 +48,7 @@ public record StateImage(
         TreePMap<Long, ChangeHistoryRecord> history,
         LockImage locks,
         KeyValueImage keys,
+        FederationImage federation,
         long digest) {
     /**
      * The single-valued fields of the replicated state.
@@ -86,7 +92,23 @@ public record StateImage(
                 TreePMap.empty(),
                 LockImage.EMPTY,
                 KeyValueImage.EMPTY,
+                FederationImage.EMPTY,
                 0);
+    }
+
+    /** Returns a test for the namespaces that have instances, status overrides, sessions or keys. Scans the overrides and sessions. */
+    Predicate<String> usedNamespaces() {
+        Set<String> scanned = new TreeSet<>();
+        overrides.keySet().forEach(scope -> scanned.add(scope.namespace()));
+        locks.sessions()
+                .values()
+                .forEach(session -> scanned.add(session.spec().name().namespace()));
+        return namespace -> {
+            ServiceKey service = services.ceilingKey(new ServiceKey(namespace, ""));
+            return scanned.contains(namespace)
+                    || (service != null && service.namespace().equals(namespace))
+                    || !keys.withPrefix(new QualifiedName(namespace, "")).isEmpty();
+        };
     }
 
     public long revision() {

@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.state.Service;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.kernel.PersistentIdMap;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.Lease;
@@ -122,6 +123,7 @@ public record CatalogView(StateImage image) {
                 TreePMap.empty(),
                 LockImage.EMPTY,
                 KeyValueImage.EMPTY,
+                image.federation(),
                 image.digest()));
     }
 
@@ -164,6 +166,11 @@ public record CatalogView(StateImage image) {
     /** Returns the key-value store. */
     public KeyValueImage keys() {
         return image.keys();
+    }
+
+    /** Returns the remote clusters and the homes of namespaces. */
+    public FederationImage federation() {
+        return image.federation();
     }
 
     /** Returns the cluster's bootstrap id, or 0 if it has none yet. */

@@ -28,6 +28,7 @@ import io.serviceregistry.node.watch.WatchTooSlowException;
 import io.serviceregistry.proto.v1.ErrorReason;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
@@ -132,6 +133,10 @@ public final class ApiErrors {
                     ErrorReason.ERROR_REASON_INSTANCE_NOT_FOUND,
                     cause,
                     absent.from().map(ApiErrors::metadata).orElse(Map.of()));
+        }
+        Optional<ErrorDetails> federation = FederationErrors.describe(cause);
+        if (federation.isPresent()) {
+            return federation.get();
         }
         boolean staleOnly = cause instanceof NotServingException notServing
                 && notServing.reason() == NotServingException.Reason.STALE_READS_ONLY;
@@ -273,6 +278,11 @@ public final class ApiErrors {
                 "the key-value store would exceed its limit of " + rejected.detail()
                         + " keys: delete keys, or raise kv.max-keys";
             case VALUE_TOO_LARGE -> "a value exceeds the limit of " + rejected.detail() + " bytes (kv.max-value-size)";
+            case INVALID_FIELD -> "the stored token of the remote cluster cannot be kept";
+            case UNKNOWN_CLUSTER -> "there is no such remote cluster";
+            case WRONG_CLUSTER -> "the home of the namespace changed during the request; send a new request";
+            case TOO_MANY_REMOTES -> "the cluster has reached its limit of " + rejected.detail() + " remote clusters";
+            case NAMESPACE_IN_USE -> "a namespace has another home, or data in this cluster";
             case SERVICE_NOT_HELD -> "the service is not in self-preservation";
             case TOO_MANY_OVERRIDES ->
                 "the registry has reached its limit of " + rejected.detail() + " service and zone overrides";
@@ -305,6 +315,7 @@ public final class ApiErrors {
                     SESSION_FULL,
                     KV_STORE_FULL,
                     TOO_MANY_KEYS,
+                    TOO_MANY_REMOTES,
                     VALUE_TOO_LARGE -> "limit";
             case SESSION_NOT_FOUND -> "session_id";
             case CONDITION_FAILED -> "condition";
@@ -323,6 +334,10 @@ public final class ApiErrors {
                     CHECK_NOT_FOUND,
                     PROBE_REFUSED,
                     LOCK_NOT_HELD,
+                    INVALID_FIELD,
+                    UNKNOWN_CLUSTER,
+                    WRONG_CLUSTER,
+                    NAMESPACE_IN_USE,
                     TOKEN_EXISTS -> "";
         };
         if (!detail.isEmpty()) {

@@ -46,6 +46,7 @@ import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.CommandTypes;
 import io.serviceregistry.node.testkit.Fixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
 import io.serviceregistry.proto.log.v1.LoggedCommand.CommandCase;
 import java.util.EnumSet;
@@ -99,7 +100,10 @@ class AllCommandsTest {
             new RemoveCritical(1, List.of(2L, 4L)));
 
     private static final List<Command> COMMANDS = Stream.of(
-                    CATALOG_AND_CLUSTER_COMMANDS, LockAndKeySamples.LOCK_COMMANDS, LockAndKeySamples.KEY_COMMANDS)
+                    CATALOG_AND_CLUSTER_COMMANDS,
+                    LockAndKeySamples.LOCK_COMMANDS,
+                    LockAndKeySamples.KEY_COMMANDS,
+                    RemoteSamples.COMMANDS)
             .flatMap(List::stream)
             .toList();
 

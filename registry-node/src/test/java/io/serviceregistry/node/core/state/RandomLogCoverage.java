@@ -27,6 +27,13 @@ final class RandomLogCoverage {
             RejectionReason.TOO_MANY_KEYS,
             RejectionReason.VALUE_TOO_LARGE);
 
+    /** The rejections that only a log at the feature level of federation must reach. */
+    private static final Set<RejectionReason> FEDERATION_REJECTIONS = EnumSet.of(
+            RejectionReason.INVALID_FIELD,
+            RejectionReason.UNKNOWN_CLUSTER,
+            RejectionReason.WRONG_CLUSTER,
+            RejectionReason.NAMESPACE_IN_USE);
+
     private final Set<ChangeReason> reasons = EnumSet.noneOf(ChangeReason.class);
     private final Set<RejectionReason> rejections = EnumSet.noneOf(RejectionReason.class);
     private final List<Integer> preservedCounts = new ArrayList<>();
@@ -34,6 +41,7 @@ final class RandomLogCoverage {
     private int repeated;
     private boolean alwaysWithProbes = true;
     private boolean alwaysWithKeys = true;
+    private boolean alwaysWithRemotes = true;
     private int waiting;
     private int delayed;
 
@@ -50,6 +58,7 @@ final class RandomLogCoverage {
         }
         alwaysWithProbes &= after.featureLevel() >= FeatureLevel.PROBES;
         alwaysWithKeys &= after.featureLevel() >= FeatureLevel.KEY_VALUE;
+        alwaysWithRemotes &= after.featureLevel() >= FeatureLevel.FEDERATION;
         waiting += after.locks().claims().values().stream().allMatch(LockClaim::isGranted) ? 0 : 1;
         delayed += after.keys().lockDelays().size();
         preservedCounts.add(after.preserved().size());
@@ -79,7 +88,12 @@ final class RandomLogCoverage {
                 // LockAndKeyLimitsModelTest reaches these limits, which take thousands of commands.
                 RejectionReason.TOO_MANY_SESSIONS,
                 RejectionReason.TOO_MANY_LOCK_WAITERS,
-                RejectionReason.TOO_MANY_LOCKS));
+                RejectionReason.TOO_MANY_LOCKS,
+                // FederationDomainTest reaches this limit.
+                RejectionReason.TOO_MANY_REMOTES));
+        if (!alwaysWithRemotes) {
+            expected.removeAll(FEDERATION_REJECTIONS);
+        }
         if (alwaysWithKeys) {
             assertThat(waiting).as("states with a waiter").isPositive();
             assertThat(delayed).as("lock delays").isPositive();

@@ -76,7 +76,11 @@ class RegistryStatePropertyTest {
                     assertThat(new RegistryState(live.image()))
                             .usingRecursiveComparison()
                             .ignoringFields("kernel") // the position within the entry, and references to the domains
-                            .ignoringFields("leases.owners", "leases.policyRevision", "cluster.leases")
+                            .ignoringFields(
+                                    "leases.owners",
+                                    "leases.policyRevision",
+                                    "cluster.leases",
+                                    "federation.usedNamespaces")
                             .ignoringFields(
                                     "topics",
                                     "locks.topics",

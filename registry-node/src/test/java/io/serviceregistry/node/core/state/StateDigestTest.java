@@ -38,6 +38,7 @@ import io.serviceregistry.node.core.lease.state.ReplacedLease;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.testkit.AuthFixtures;
 import io.serviceregistry.node.testkit.LockAndKeySamples;
+import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.testkit.SingleFieldVariants;
 import java.util.Arrays;
 import java.util.List;
@@ -57,6 +58,8 @@ class StateDigestTest {
             "KeyValueImage.changes",
             "KeyValueImage.bytes",
             "KeyValueImage.bootstrapId",
+            "FederationImage.remotes",
+            "FederationImage.homes",
             "Scalars.term",
             "Scalars.logIndex");
 
@@ -158,6 +161,7 @@ class StateDigestTest {
                                 1, 2, 3, key, ChangeReason.UPDATED, "token:a", "10.0.0.9", "weight 1 to 2")),
                 LockAndKeySamples.locks(),
                 LockAndKeySamples.keys(),
+                RemoteSamples.image(),
                 0);
     }
 

@@ -9,6 +9,7 @@ import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.state.RecentLeaseExpiry;
 import io.serviceregistry.node.core.catalog.state.SelfPreservationPeriod;
 import io.serviceregistry.node.core.common.ServiceKey;
+import io.serviceregistry.node.core.federation.FederationImage;
 import io.serviceregistry.node.core.kv.KeyValueImage;
 import io.serviceregistry.node.core.lease.LeaseExpiryCandidate;
 import io.serviceregistry.node.core.lock.LockImage;
@@ -110,6 +111,7 @@ class ServiceViewTest {
                 image.history(),
                 LockImage.EMPTY,
                 KeyValueImage.EMPTY,
+                FederationImage.EMPTY,
                 image.digest());
     }
 }

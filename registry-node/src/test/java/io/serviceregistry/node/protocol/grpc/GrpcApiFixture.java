@@ -26,6 +26,7 @@ import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
 import io.serviceregistry.node.api.operation.WatchOperations;
@@ -47,6 +48,7 @@ import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ListenerSettings;
 import io.serviceregistry.node.net.tls.NodeTlsStatus;
@@ -198,7 +200,9 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new GrantOperations("local", auth, reads, submissions, admission),
                 new ServiceHistoryReader("local", reads, admission),
                 new LockOperations("local", submissions, blockingReads),
-                new KeyValueOperations("local", kvEnabled, submissions, blockingReads));
+                new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
+                new RemoteOperations(
+                        "local", "dc1", new MirrorSet(Duration.ofSeconds(30), clock), reads, submissions, admission));
         services = PublicGrpcServices.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
         xds = XdsServer.start(XDS, useCases, admission, XDS_HEAP_BYTES, new SystemClock(), timer);
         allServices = Stream.concat(services.stream(), Stream.of(new BidiStreamGrpcService(xds)))

@@ -46,6 +46,7 @@ public final class PublicGrpcServices {
                         headers),
                 new AccessGrpcService(operations.granting(), operations.history(), headers),
                 new LockGrpcService(operations.locks(), headers),
-                new KeyValueGrpcService(operations.keys(), headers));
+                new KeyValueGrpcService(operations.keys(), headers),
+                new FederationGrpcService(operations.remotes(), headers));
     }
 }

@@ -257,6 +257,7 @@ class KeyValueDomainTest {
                 old.history(),
                 old.locks(),
                 delayed,
+                old.federation(),
                 old.digest()));
 
         assertThat(transact(state, List.of(write(Type.ACQUIRE, "a", delaying))))

@@ -1,0 +1,199 @@
+package io.serviceregistry.node.api.operation;
+
+import io.serviceregistry.node.api.error.ClusterNotMirroredException;
+import io.serviceregistry.node.api.error.CommandRejectedException;
+import io.serviceregistry.node.api.error.FieldValidationException;
+import io.serviceregistry.node.api.error.NamespaceInUseException;
+import io.serviceregistry.node.api.error.RemoteCheckFailedException;
+import io.serviceregistry.node.api.request.AdmittedRequest;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.request.ApiRequestKind;
+import io.serviceregistry.node.api.request.ReadConsistencyParameters;
+import io.serviceregistry.node.api.validation.RemoteValidator;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.core.access.Permissions;
+import io.serviceregistry.node.core.catalog.ProbeSpec;
+import io.serviceregistry.node.core.command.Command;
+import io.serviceregistry.node.core.command.CommandPosition;
+import io.serviceregistry.node.core.command.CommandResult;
+import io.serviceregistry.node.core.command.RejectionReason;
+import io.serviceregistry.node.core.command.RequestId;
+import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.core.federation.RemoveRemote;
+import io.serviceregistry.node.core.federation.SetRemote;
+import io.serviceregistry.node.core.permission.AccessScope;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.mirror.MirrorReport;
+import io.serviceregistry.node.mirror.MirrorSet;
+import io.serviceregistry.node.replication.WritePriority;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** API operations that list and change the links to remote clusters. They fail like those of {@link RegistrationOperations}. Thread-safe and non-blocking. */
+public final class RemoteOperations {
+    /** The settings of a remote and this node's mirrors of it, as far as the caller may see them. */
+    public record Link(RemoteCluster remote, List<MirrorReport> mirrors) {}
+
+    /**
+     * The links in failover order.
+     *
+     * @param withAddresses false if the caller may not see the addresses of remote nodes
+     * @param withDetails false if the caller may not see the CA, the server name and error messages
+     */
+    public record Listing(AuthorizedReadView from, List<Link> links, boolean withAddresses, boolean withDetails) {}
+
+    private final Map<String, String> localNames;
+    private final MirrorSet mirrors;
+    private final AuthorizedCatalogReader reads;
+    private final ApiCommandSubmitter submissions;
+
+    /** Creates the operations. No remote may have the local {@code clusterId} or {@code datacenter} as its name. */
+    public RemoteOperations(
+            String clusterId,
+            String datacenter,
+            MirrorSet mirrors,
+            ConsistentViewProvider consistency,
+            ApiCommandSubmitter submissions,
+            AdmissionControl admission) {
+        this.localNames = new TreeMap<>(Map.of("cluster.id", clusterId, "consul.datacenter", datacenter));
+        this.mirrors = mirrors;
+        this.reads = new AuthorizedCatalogReader(consistency, admission);
+        this.submissions = submissions;
+    }
+
+    /** Adds or replaces a remote. Unless {@code skipCheck} is set, fails with {@link RemoteCheckFailedException} if this node cannot read from it. */
+    public CompletableFuture<CommandPosition> set(
+            ApiCaller caller, @Nullable RequestId request, RemoteCluster remote, boolean skipCheck) {
+        SetRemote command = RemoteValidator.command(remote, localNames);
+        return submit(
+                caller,
+                request,
+                command,
+                skipCheck ? reads.admission()::authorizeInAdvance : ticket -> check(ticket, request, command),
+                rejected -> switch (rejected.reason()) {
+                    case INVALID_FIELD -> tokenRequired();
+                    case NAMESPACE_IN_USE -> namespaceInUse(command.remote(), (int) rejected.detail());
+                    default -> rejected;
+                });
+    }
+
+    /** Removes a remote, and with it its mirrors on all nodes. */
+    public CompletableFuture<CommandPosition> remove(ApiCaller caller, @Nullable RequestId request, String name) {
+        return submit(
+                caller,
+                request,
+                new RemoveRemote(RemoteValidator.name("name", name)),
+                reads.admission()::authorizeInAdvance,
+                rejected -> rejected.reason() == RejectionReason.UNKNOWN_CLUSTER
+                        ? ClusterNotMirroredException.unknownCluster(name)
+                        : rejected);
+    }
+
+    /** Returns the links from this node's state. A caller without ADMIN sees only the namespaces that it may discover, and their remotes. */
+    public CompletableFuture<Listing> list(ApiCaller caller) {
+        AdmittedRequest ticket = reads.admission()
+                .admitRead(
+                        caller,
+                        ApiRequestKind.READ,
+                        ReadConsistencyParameters.LOCAL,
+                        RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.ANY_SERVICE));
+        return reads.view(ticket, ReadConsistencyParameters.LOCAL).thenApply(from -> {
+            Permissions permissions = from.permissions();
+            boolean admin = permissions.allows(SetRemote.PERMISSION);
+            Predicate<String> visible = namespace -> admin
+                    || permissions.allows(
+                            RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)));
+            List<MirrorReport> reports = mirrors.status();
+            List<Link> links = from.view().federation().remotes().stream()
+                    .map(remote -> link(remote, reports, visible))
+                    .filter(link -> !link.remote().namespaces().isEmpty()
+                            || !link.remote().homeNamespaces().isEmpty())
+                    .toList();
+            return new Listing(from, links, admin || !ticket.isAnonymousUnderAccessControl(permissions), admin);
+        });
+    }
+
+    private static Link link(RemoteCluster remote, List<MirrorReport> reports, Predicate<String> visible) {
+        List<String> namespaces = remote.namespaces().stream().filter(visible).toList();
+        return new Link(
+                new RemoteCluster(
+                        remote.name(),
+                        remote.addresses(),
+                        remote.tls(),
+                        remote.caPem(),
+                        remote.serverName(),
+                        remote.token().isEmpty() ? "" : ProbeSpec.REDACTED,
+                        namespaces,
+                        remote.homeNamespaces().stream().filter(visible).toList(),
+                        remote.maxInstances(),
+                        remote.priority()),
+                reports.stream()
+                        .filter(report ->
+                                report.remoteName().equals(remote.name()) && namespaces.contains(report.namespace()))
+                        .toList());
+    }
+
+    /**
+     * Authorizes a request, and then reads from the remote. The view is linearizable, so that it has the current token, and the outcome of
+     * any earlier attempt. Such a retry is not checked again: a failure would report an applied change as not applied.
+     */
+    private CompletableFuture<?> check(AdmittedRequest ticket, @Nullable RequestId request, SetRemote command) {
+        return reads.admission()
+                .confirmedView(ticket, ticket.caller().timeout())
+                .thenCompose(view -> {
+                    ticket.require(view);
+                    if (ApiCommandSubmitter.isCompleted(request, view)) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    RemoteCluster remote =
+                            command.resolve(view.federation()).orElseThrow(RemoteOperations::tokenRequired);
+                    return mirrors.check(remote).thenAccept(failure -> {
+                        if (failure.isPresent()
+                                && !ApiCommandSubmitter.isCompleted(
+                                        request, reads.admission().view())) {
+                            throw new RemoteCheckFailedException(remote.name(), failure.get());
+                        }
+                    });
+                });
+    }
+
+    private CompletableFuture<CommandPosition> submit(
+            ApiCaller caller,
+            @Nullable RequestId request,
+            Command command,
+            Function<AdmittedRequest, CompletableFuture<?>> precheck,
+            Function<CommandRejectedException, RuntimeException> explain) {
+        return submissions
+                .submit(caller, ApiRequestKind.CHANGE_REMOTES, WritePriority.LEAVE, request, command, precheck)
+                .thenApply(CommandResult::position)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure.getCause() instanceof CommandRejectedException rejected
+                                ? explain.apply(rejected)
+                                : failure));
+    }
+
+    private RuntimeException namespaceInUse(RemoteCluster remote, int index) {
+        String namespace = remote.homeNamespaces().get(index);
+        return new NamespaceInUseException(
+                namespace,
+                reads.admission()
+                        .view()
+                        .federation()
+                        .homeOf(namespace)
+                        .map(RemoteCluster::name)
+                        .filter(home -> !home.equals(remote.name())));
+    }
+
+    private static RuntimeException tokenRequired() {
+        return new FieldValidationException(
+                "remote.token",
+                ProbeSpec.REDACTED,
+                "the token itself if the remote is new, has other TLS settings, or has a new address but no ca_pem");
+    }
+}

@@ -1,0 +1,62 @@
+package io.serviceregistry.node.protocol.grpc.service;
+
+import io.grpc.stub.StreamObserver;
+import io.serviceregistry.node.api.operation.RemoteOperations;
+import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
+import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
+import io.serviceregistry.proto.v1.ListRemotesRequest;
+import io.serviceregistry.proto.v1.ListRemotesResponse;
+import io.serviceregistry.proto.v1.RemoveRemoteRequest;
+import io.serviceregistry.proto.v1.RemoveRemoteResponse;
+import io.serviceregistry.proto.v1.SetRemoteRequest;
+import io.serviceregistry.proto.v1.SetRemoteResponse;
+
+/** Serves the gRPC {@code FederationService}. The methods that manage remote clusters call {@link RemoteOperations}. */
+final class FederationGrpcService extends FederationServiceGrpc.FederationServiceImplBase {
+    private final RemoteOperations remotes;
+    private final ResponseHeaderMapper headers;
+
+    FederationGrpcService(RemoteOperations remotes, ResponseHeaderMapper headers) {
+        this.remotes = remotes;
+        this.headers = headers;
+    }
+
+    @Override
+    public void listRemotes(ListRemotesRequest request, StreamObserver<ListRemotesResponse> observer) {
+        UnaryResponder.read(
+                observer,
+                remotes::list,
+                listing -> ListRemotesResponse.newBuilder()
+                        .setHeader(headers.of(listing.from()))
+                        .addAllRemotes(RemoteStatusMapper.remotes(listing))
+                        .build());
+    }
+
+    @Override
+    public void setRemote(SetRemoteRequest request, StreamObserver<SetRemoteResponse> observer) {
+        UnaryResponder.write(
+                observer,
+                caller -> remotes.set(
+                        caller,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        RemoteStatusMapper.remote(request.getRemote()),
+                        request.getSkipCheck()),
+                position -> SetRemoteResponse.newBuilder()
+                        .setHeader(headers.of(position))
+                        .build());
+    }
+
+    @Override
+    public void removeRemote(RemoveRemoteRequest request, StreamObserver<RemoveRemoteResponse> observer) {
+        UnaryResponder.write(
+                observer,
+                caller -> remotes.remove(
+                        caller,
+                        GrpcRequestMapper.request(request.hasRequestId(), request.getRequestId()),
+                        request.getName()),
+                position -> RemoveRemoteResponse.newBuilder()
+                        .setHeader(headers.of(position))
+                        .build());
+    }
+}
