@@ -139,6 +139,14 @@ kv:
   # The rate limit of written bytes. The leader applies it to the whole cluster.
   max-write-size-per-second: 256KB  # 1KB..1GB
 
+# This node's mirrors of remote clusters. The links themselves are set with "registryctl federation connect".
+federation:
+  # The age beyond which a mirror is stale. It is still served, but failover prefers other clusters.
+  stale-after: 30s       # 1s..1h
+  # The limits of all mirrors together. The size is an estimate of heap usage, and is capped at a quarter of the heap.
+  max-instances: 250000  # 1..100000000
+  max-size: 512MB        # 1MB..64GB
+
 limits:
   # Cluster-wide: the maximum number of instances per service, and in total.
   max-instances-per-service: 100000  # 1..1000000

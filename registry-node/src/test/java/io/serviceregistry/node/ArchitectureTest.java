@@ -72,6 +72,7 @@ class ArchitectureTest {
         health:      core feed api config consistency net replica replication
         membership:  core api config replication
         protocol:    core feed api auth codec config metrics mirror net replication watch
+        link:        core api config mirror net protocol.common protocol.grpc storage
         sync:        core feed api config protocol
         peer:        core api codec config health membership net protocol.common replication
         datadir:     core codec config fault membership net peer raft replication storage
@@ -250,12 +251,12 @@ class ArchitectureTest {
             .because("the gRPC and Protobuf classes shaded into Ratis must not mix with the regular ones");
 
     @ArchTest
-    static final ArchRule grpcStaysInTransports = onlyIn("protocol.grpc peer boot net.listener", "io.grpc..")
+    static final ArchRule grpcStaysInTransports = onlyIn("protocol.grpc peer link boot net.listener", "io.grpc..")
             .because("an API operation must be usable from every protocol");
 
     @ArchTest
     static final ArchRule nettyStaysInTransports =
-            onlyIn("net.listener net.http peer protocol.grpc protocol.dns " + HTTP_APIS, "io.netty..");
+            onlyIn("net.listener net.http peer link protocol.grpc protocol.dns " + HTTP_APIS, "io.netty..");
 
     @ArchTest
     static final ArchRule armeriaStaysInHttp =
@@ -263,7 +264,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule protobufStaysInCodecAndTransports = onlyIn(
-                    "codec peer net.listener protocol.common protocol.grpc protocol.xds " + HTTP_APIS,
+                    "codec peer link net.listener protocol.common protocol.grpc protocol.xds " + HTTP_APIS,
                     "com.google.protobuf..",
                     "com.google.rpc..",
                     "io.serviceregistry.proto..")

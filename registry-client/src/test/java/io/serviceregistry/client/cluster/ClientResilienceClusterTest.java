@@ -24,6 +24,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
 import io.serviceregistry.client.testkit.NameEchoServer;
 import io.serviceregistry.node.testkit.LongForm;
+import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.testkit.NodeEnvironment;
 import io.serviceregistry.testkit.NodeProcesses;
 import java.io.IOException;

@@ -16,6 +16,7 @@ import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.grpc.RegistryNameResolverProvider;
 import io.serviceregistry.client.testkit.NameEchoServer;
+import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -18,6 +18,7 @@ import io.serviceregistry.client.lock.LockSpec;
 import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.client.lock.SessionSummary;
 import io.serviceregistry.node.boot.EmbeddedRegistry;
+import io.serviceregistry.node.testkit.PartitionableTcpProxy;
 import io.serviceregistry.node.testkit.Shared;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -73,7 +73,6 @@ import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -107,6 +106,7 @@ final class NodeComponents {
     final Clock clock;
     final PortQuotas quotas;
     final ConsistentViewProvider reads;
+    final MirrorWiring federation;
     final MirrorSet mirrors;
     private final MembershipChanger control;
     final LocalMembership membership;
@@ -134,7 +134,9 @@ final class NodeComponents {
         ReplicaThreads replicaThreads = threads.forReplica();
         ReplicaState state = new ReplicaState(settings, replicaThreads, this::onConsistencyResult);
         ViewPublisher views = state.views();
-        this.mirrors = new MirrorSet(Duration.ofSeconds(30), clock);
+        this.federation = new MirrorWiring(config, tls, directory.mirrors(), views::current, threads, clock);
+        this.mirrors = federation.mirrors();
+        state.feed().subscribe(federation, Runnable::run);
         this.quarantine = new Quarantine(
                 views,
                 divergence -> WatchOperations.onConsistencyCheck(state.watches(), divergence),

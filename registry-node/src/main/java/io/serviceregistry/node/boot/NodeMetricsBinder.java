@@ -61,6 +61,7 @@ final class NodeMetricsBinder {
         bindReads(node.reads, node.replica.barrier());
         bindAccess(node.auth, node.admission, views);
         bindResponses(node.responses);
+        metrics.beforeEachScrape(new MirrorMetrics(metrics, node.mirrors)::refresh);
     }
 
     /** Binds the metrics that come from the node's status. The status is read once per scrape, so that their values are consistent. */

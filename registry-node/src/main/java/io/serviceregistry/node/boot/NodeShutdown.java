@@ -75,6 +75,7 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
     }
 
     private void close() throws InterruptedException, IOException {
+        CompletableFuture<Void> mirrorsSaved = node.federation.close();
         node.replica.writes().stop();
         tasks.stopProposing();
         node.diskMonitor.stop();
@@ -86,5 +87,9 @@ record NodeShutdown(NodeComponents node, NodeBackgroundTasks tasks, List<Protoco
         node.peers.close();
         node.raft.close();
         node.auth.audit().flush();
+        // The files are only a cache, so a slow disk does not fail the shutdown.
+        mirrorsSaved
+                .completeOnTimeout(null, node.config.stop().close().toMillis() / 2, TimeUnit.MILLISECONDS)
+                .join();
     }
 }

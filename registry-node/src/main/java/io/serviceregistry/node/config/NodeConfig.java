@@ -14,6 +14,7 @@ import io.serviceregistry.node.config.section.DeduplicationConfig;
 import io.serviceregistry.node.config.section.DiskConfig;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.config.section.EurekaConfig;
+import io.serviceregistry.node.config.section.FederationConfig;
 import io.serviceregistry.node.config.section.HealthCheckConfig;
 import io.serviceregistry.node.config.section.KeyValueConfig;
 import io.serviceregistry.node.config.section.LeaseConfig;
@@ -52,6 +53,7 @@ public record NodeConfig(
         ConsistencyCheckConfig agreement,
         WatchConfig watch,
         KeyValueConfig kv,
+        FederationConfig federation,
         LimitsConfig limits,
         TlsConfig tls,
         AuthConfig auth,

@@ -14,6 +14,7 @@ import io.serviceregistry.node.config.section.DeduplicationConfig;
 import io.serviceregistry.node.config.section.DiskConfig;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.config.section.EurekaConfig;
+import io.serviceregistry.node.config.section.FederationConfig;
 import io.serviceregistry.node.config.section.HealthCheckConfig;
 import io.serviceregistry.node.config.section.KeyValueConfig;
 import io.serviceregistry.node.config.section.LeaseConfig;
@@ -110,6 +111,7 @@ public final class NodeConfigLoader {
                         values.size("watch.history-size"),
                         values.number("watch.max-watches")),
                 KeyValueConfig.read(values),
+                FederationConfig.read(values),
                 new LimitsConfig(
                         values.number("limits.max-instances-per-service"),
                         values.number("limits.max-instances"),

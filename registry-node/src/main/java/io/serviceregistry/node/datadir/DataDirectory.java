@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory implements AutoCloseable {
     private static final String FORMAT = "1";
 
-    private static final Pattern MANAGED_FILE =
-            Pattern.compile("log\\.created|raft(\\..*)?|damaged|(node|membership|addresses)\\.properties(\\..*)?");
+    private static final Pattern MANAGED_FILE = Pattern.compile(
+            "log\\.created|raft(\\..*)?|damaged|mirrors|(node|membership|addresses)\\.properties(\\..*)?");
 
     /** A marker file that exists for the whole duration of a restore. */
     private static final String RESTORE_MARKER = "restore.unfinished";
@@ -285,6 +285,11 @@ public final class DataDirectory implements AutoCloseable {
             Files.createFile(root.resolve(LOG_CREATED));
             DurableFiles.fsync(root);
         }
+    }
+
+    /** Returns the directory of the saved mirrors of remote clusters, which exists only if there are any. */
+    public Path mirrors() {
+        return root.resolve("mirrors");
     }
 
     /** Returns the directory of the Raft log and the snapshots. */

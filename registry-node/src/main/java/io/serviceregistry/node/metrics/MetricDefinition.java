@@ -118,6 +118,12 @@ public enum MetricDefinition {
     XDS_NACKS("registry.xds.nacks", Kind.COUNTER, "Responses that an xDS client rejected"),
     XDS_OMISSIONS("registry.xds.omissions", Kind.COUNTER, "Names and instances omitted from xDS responses, by reason"),
 
+    MIRROR_AGE("registry.mirror.age", Kind.SECONDS, "Upper bound on the age of a mirror, by remote and namespace"),
+    MIRROR_STALE("registry.mirror.stale", Kind.GAUGE, "1 if a mirror is stale or has never been synchronized"),
+    MIRROR_INSTANCES("registry.mirror.instances", Kind.GAUGE, "Instances in a mirror"),
+    MIRROR_CONNECTED("registry.mirror.connected", Kind.GAUGE, "1 if a mirror follows a node of its remote"),
+    MIRROR_SNAPSHOTS("registry.mirror.snapshots", Kind.COUNTER, "Complete snapshots that a mirror has received"),
+
     REQUESTS("registry.requests", Kind.COUNTER, "Completed requests, by protocol (door), operation and outcome"),
     REQUEST_TIME(
             "registry.request.duration",

@@ -2,6 +2,7 @@ package io.serviceregistry.node.metrics;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -19,7 +20,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -28,8 +31,8 @@ import java.util.stream.LongStream;
 /**
  * The metric registry of a node, including JVM and process metrics. Thread-safe.
  *
- * <p>Gauges and counters are registered once at startup. They cost nothing until a scrape, which reads them on its own thread. Tags must
- * have few values, known at startup: never use an id or a name from the catalog.
+ * <p>Gauges and counters cost nothing until a scrape, which reads them on its own thread. Tags must
+ * have few values: never use an id or a name from the catalog.
  */
 public final class NodeMetrics implements AutoCloseable {
     /** Latency histogram buckets, from a local read up to the longest time that a request may wait. */
@@ -46,7 +49,7 @@ public final class NodeMetrics implements AutoCloseable {
     private final JvmGcMetrics gcMetrics = new JvmGcMetrics();
 
     /** Strong references to the counters' suppliers, which Micrometer references only weakly. */
-    private final List<LongSupplier> counterSources = new CopyOnWriteArrayList<>();
+    private final Map<Meter.Id, LongSupplier> counterSources = new ConcurrentHashMap<>();
 
     private final List<Runnable> beforeScrapes = new CopyOnWriteArrayList<>();
 
@@ -73,11 +76,19 @@ public final class NodeMetrics implements AutoCloseable {
 
     public void counter(MetricDefinition metric, LongSupplier count, String... tags) {
         require(metric, metric.kind() == Kind.COUNTER);
-        counterSources.add(count);
-        FunctionCounter.builder(metric.meter(), count, LongSupplier::getAsLong)
+        FunctionCounter counter = FunctionCounter.builder(metric.meter(), count, LongSupplier::getAsLong)
                 .description(metric.description())
                 .tags(tags)
                 .register(registry);
+        counterSources.putIfAbsent(counter.getId(), count);
+    }
+
+    /** Removes the series of a gauge or counter that has the given tags. */
+    public void remove(MetricDefinition metric, String... tags) {
+        for (Meter meter : registry.find(metric.meter()).tags(tags).meters()) {
+            registry.remove(meter);
+            counterSources.remove(meter.getId());
+        }
     }
 
     /** Returns the timer with the given tags, and registers it if it is new. */

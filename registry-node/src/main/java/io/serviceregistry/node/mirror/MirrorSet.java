@@ -8,17 +8,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /** The mirrors of this node: one for each mirrored namespace of each remote cluster. Thread-safe and non-blocking. */
 public final class MirrorSet {
     private final Duration staleAfter;
     private final Clock clock;
+    private final Function<RemoteCluster, CompletableFuture<Optional<LinkFailure>>> checker;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     /** In failover order, and then by namespace. */
     private volatile List<NamespaceMirror> mirrors = List.of();
 
+    /** Creates a set that is not connected to any remote, and whose {@link #check} accepts all settings. */
     public MirrorSet(Duration staleAfter, Clock clock) {
+        this(staleAfter, clock, remote -> CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** Creates a set without mirrors. {@code checker} implements {@link #check}. */
+    public MirrorSet(
+            Duration staleAfter,
+            Clock clock,
+            Function<RemoteCluster, CompletableFuture<Optional<LinkFailure>>> checker) {
+        this.checker = checker;
         this.staleAfter = staleAfter;
         this.clock = clock;
     }
@@ -65,7 +77,7 @@ public final class MirrorSet {
      * @return the reason why the remote cannot be mirrored, or empty if it can
      */
     public CompletableFuture<Optional<LinkFailure>> check(RemoteCluster remote) {
-        return CompletableFuture.completedFuture(Optional.empty());
+        return checker.apply(remote);
     }
 
     /** Adds and removes mirrors so that they match the given remotes, which are in failover order. */

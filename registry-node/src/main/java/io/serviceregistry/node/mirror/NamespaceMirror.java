@@ -37,9 +37,18 @@ public final class NamespaceMirror {
     private final Runnable onChange;
     private final ChangeFeed feed = new ChangeFeed(this::latestView);
 
-    private volatile @Nullable MirrorView content;
-    private volatile OptionalLong confirmedAtNanos = OptionalLong.empty();
+    private volatile @Nullable Published published;
+    private volatile LinkStatus link = LinkStatus.NONE;
     private volatile boolean removed;
+
+    /** The content, and the monotonic time at which it is known to have included every change that the remote had acknowledged. */
+    private record Published(MirrorView content, OptionalLong confirmedAtNanos) {}
+
+    /** The state of the mirror's connection; see {@link MirrorReport}. */
+    public record LinkStatus(
+            String address, @Nullable LinkFailure failure, OptionalLong roundTripMillis, long snapshots) {
+        static final LinkStatus NONE = new LinkStatus("", null, OptionalLong.empty(), 0);
+    }
 
     NamespaceMirror(String remoteName, String namespace, Duration staleAfter, Clock clock, Runnable onChange) {
         this.remoteName = remoteName;
@@ -59,11 +68,12 @@ public final class NamespaceMirror {
 
     /** Returns the latest content with its current age, or empty if the mirror has never been synchronized or was removed. */
     public Optional<MirrorView> current() {
-        OptionalLong confirmedAt = confirmedAtNanos; // read first, because it describes this content or an older one
-        MirrorView latest = content;
-        if (latest == null || removed) {
+        Published now = published;
+        if (now == null || removed) {
             return Optional.empty();
         }
+        MirrorView latest = now.content();
+        OptionalLong confirmedAt = now.confirmedAtNanos();
         if (confirmedAt.isEmpty()) {
             return Optional.of(latest);
         }
@@ -87,33 +97,62 @@ public final class NamespaceMirror {
         return removed;
     }
 
+    /** Sets the state of the connection that the mirror's status reports. */
+    public void setLinkStatus(LinkStatus status) {
+        link = status;
+    }
+
+    /** Runs the listeners of the {@link MirrorSet}, after the mirror has become fresh or stale. */
+    public void notifyListeners() {
+        onChange.run();
+    }
+
     /** Replaces the content, and resets the feed. */
-    void replace(CatalogView view, String clusterId, long firstResumableRevision) {
-        content = new MirrorView(
-                view, clusterId, OptionalLong.empty(), true, view.image().revision(), firstResumableRevision);
+    void replace(CatalogView view, String clusterId, long firstResumableRevision, OptionalLong confirmedAtNanos) {
+        published = new Published(
+                new MirrorView(
+                        view,
+                        clusterId,
+                        OptionalLong.empty(),
+                        true,
+                        view.image().revision(),
+                        firstResumableRevision),
+                confirmedAtNanos);
         feed.reset();
         onChange.run();
     }
 
     /** Advances the content by the given change sets, of which there may be none. */
-    void advance(CatalogView view, List<ChangeSet> changes) {
-        MirrorView before = Objects.requireNonNull(content);
+    void advance(CatalogView view, List<ChangeSet> changes, long firstResumableRevision) {
+        Published before = Objects.requireNonNull(published);
         long changed = changes.isEmpty()
-                ? before.changedRevision()
+                ? before.content().changedRevision()
                 : changes.get(changes.size() - 1).revision();
-        content = new MirrorView(
-                view, before.clusterId(), OptionalLong.empty(), true, changed, before.firstResumableRevision());
+        published = new Published(
+                new MirrorView(
+                        view,
+                        before.content().clusterId(),
+                        OptionalLong.empty(),
+                        true,
+                        changed,
+                        firstResumableRevision),
+                before.confirmedAtNanos());
         feed.publish(changes);
     }
 
     /** Records that the content includes every change that the remote had acknowledged at the given time. */
     void confirm(long atNanos) {
-        confirmedAtNanos = OptionalLong.of(atNanos);
-        onChange.run();
+        published = new Published(Objects.requireNonNull(published).content(), OptionalLong.of(atNanos));
+    }
+
+    OptionalLong confirmedAtNanos() {
+        Published now = published;
+        return now == null ? OptionalLong.empty() : now.confirmedAtNanos();
     }
 
     MirrorReport report() {
         Optional<MirrorView> now = current();
+        LinkStatus status = link;
         return new MirrorReport(
                 remoteName,
                 namespace,
@@ -123,10 +162,10 @@ public final class NamespaceMirror {
                 latestView().image().revision(),
                 now.map(MirrorView::ageMillis).orElse(OptionalLong.empty()),
                 latestView().size(),
-                "",
-                null,
-                OptionalLong.empty(),
-                0);
+                status.address(),
+                status.failure(),
+                status.roundTripMillis(),
+                status.snapshots());
     }
 
     void remove() {
@@ -134,7 +173,7 @@ public final class NamespaceMirror {
     }
 
     private CatalogView latestView() {
-        MirrorView latest = content;
-        return latest == null ? EMPTY : latest.view();
+        Published now = published;
+        return now == null ? EMPTY : now.content().view();
     }
 }

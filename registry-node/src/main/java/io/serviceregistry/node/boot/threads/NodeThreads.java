@@ -38,6 +38,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @param issuer fetches the signing keys of the JWT issuer
  * @param audit writes the audit log
  * @param xds serves all xDS streams; its thread starts only if {@code xds.enabled} is set
+ * @param links imports remote clusters into their mirrors; its thread starts only if there are remotes
+ * @param mirrorFiles loads and saves the mirrors, and may block; its thread starts only if there are remotes
  * @param watchdog monitors the Raft member and runs nothing else, so that no other task can delay it
  */
 public record NodeThreads(
@@ -60,6 +62,8 @@ public record NodeThreads(
         ScheduledThreadPoolExecutor issuer,
         ScheduledThreadPoolExecutor audit,
         ScheduledThreadPoolExecutor xds,
+        ScheduledThreadPoolExecutor links,
+        ScheduledThreadPoolExecutor mirrorFiles,
         ScheduledThreadPoolExecutor watchdog) {
     /** Maximum number of queued scrapes. Exceeds the scrapers of any cluster, and keeps a scrape from waiting until the next one is due. */
     private static final int MAX_WAITING_SCRAPES = 16;
@@ -96,6 +100,8 @@ public record NodeThreads(
                 scheduler(nodeId + "-issuer", faults),
                 scheduler(nodeId + "-audit", faults),
                 scheduler(nodeId + "-xds", faults),
+                scheduler(nodeId + "-links", faults),
+                scheduler(nodeId + "-mirror-files", faults),
                 scheduler(nodeId + "-watchdog", faults));
     }
 
@@ -167,5 +173,7 @@ public record NodeThreads(
         issuer.shutdownNow();
         audit.shutdownNow();
         xds.shutdownNow();
+        links.shutdownNow();
+        mirrorFiles.shutdownNow();
     }
 }

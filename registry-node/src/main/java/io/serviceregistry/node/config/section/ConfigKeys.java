@@ -66,6 +66,9 @@ public final class ConfigKeys {
         keys.put("kv.max-value-size", "128KB");
         keys.put("kv.max-writes-per-second", "200");
         keys.put("kv.max-write-size-per-second", "256KB");
+        keys.put("federation.stale-after", "30s");
+        keys.put("federation.max-instances", "250000");
+        keys.put("federation.max-size", "512MB");
         keys.put("limits.max-instances-per-service", "100000");
         keys.put("limits.max-instances", "1000000");
         keys.put("limits.lane-commands", "20000");

@@ -110,8 +110,9 @@ public final class GrpcTransport {
         return channel;
     }
 
+    /** Creates event loops with daemon threads, which start on first use. */
     @SuppressWarnings("deprecation") // a node that is embedded in Spring Boot 3 runs on its Netty 4.1
-    private static EventLoopGroup loops(String name, int threads) {
+    public static EventLoopGroup loops(String name, int threads) {
         return new NioEventLoopGroup(threads, new DefaultThreadFactory(name, true));
     }
 }

@@ -53,6 +53,11 @@ public final class ReloadingSslContext extends SslContext {
         return new ReloadingSslContext(tls::forNodes, true, ClientAuth.NONE, "h2");
     }
 
+    /** Returns a client context for a connection to a remote cluster, which trusts only the CAs of {@code context}. */
+    public static SslContext toRemote(SSLContext context) {
+        return new ReloadingSslContext(() -> context, true, ClientAuth.NONE, "h2");
+    }
+
     @Override
     public boolean isClient() {
         return current.get().isClient();

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -71,6 +72,11 @@ public final class NodeTls {
     /** Returns the TLS context for client connections. Must not be called if TLS is off. */
     public SSLContext forClients() {
         return Objects.requireNonNull(certificates).current().forClients();
+    }
+
+    /** Returns the node's current certificate and key, without its trusted CAs. Must not be called if TLS is off. */
+    public KeyManager[] keyManagers() {
+        return Objects.requireNonNull(certificates).current().keys().getKeyManagers();
     }
 
     /** Returns the age at which a connection stops accepting new calls, which forces the other side to present its certificate again. */

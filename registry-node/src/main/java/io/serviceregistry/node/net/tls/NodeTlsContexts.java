@@ -1,5 +1,6 @@
 package io.serviceregistry.node.net.tls;
 
+import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -9,4 +10,4 @@ import javax.net.ssl.SSLContext;
  * clients of a removed CA could resume forever. Nodes have a separate context, or a client could resume its session on the peer and Raft
  * ports.
  */
-record NodeTlsContexts(SSLContext forNodes, SSLContext forClients, CertificateExpiry expiry) {}
+record NodeTlsContexts(SSLContext forNodes, SSLContext forClients, KeyManagerFactory keys, CertificateExpiry expiry) {}

@@ -76,6 +76,7 @@ record TlsFiles(PemFile cert, PemFile key, PemFile ca, PemFile nodesCa) {
             return new NodeTlsContexts(
                     context(keys, new NodeTrustVerifier(TrustedRoots.trustManager(nodesCa), names, handshakes)),
                     context(keys, TrustedRoots.trustManager(ca)),
+                    keys,
                     CertificateExpiry.of(this));
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
             throw cert.unusable("cannot be used: " + e.getMessage());

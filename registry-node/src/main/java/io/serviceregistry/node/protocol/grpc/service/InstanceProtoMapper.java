@@ -16,7 +16,7 @@ import io.serviceregistry.proto.v1.ZoneKey;
 import java.util.Map;
 
 /** Converts instances to the messages of the public API. */
-final class InstanceProtoMapper {
+public final class InstanceProtoMapper {
     private static final Map<EffectiveStatus, io.serviceregistry.proto.v1.EffectiveStatus> EFFECTIVE =
             ProtoEnumMapper.toSchema(
                     EffectiveStatus.class, io.serviceregistry.proto.v1.EffectiveStatus.class, "EFFECTIVE_STATUS_");
@@ -33,7 +33,7 @@ final class InstanceProtoMapper {
      * Returns an instance message without lease fields. It changes only if the instance, its status override or its self-preservation state
      * changes.
      */
-    static io.serviceregistry.proto.v1.Instance withoutLease(InstanceView view) {
+    public static io.serviceregistry.proto.v1.Instance withoutLease(InstanceView view) {
         Instance instance = view.instance();
         io.serviceregistry.proto.v1.Instance.Builder mapped = io.serviceregistry.proto.v1.Instance.newBuilder()
                 .setSpec(InstanceSpecProtoMapper.toSchema(instance.spec()))
@@ -70,7 +70,7 @@ final class InstanceProtoMapper {
         return mapped.build();
     }
 
-    static io.serviceregistry.proto.v1.EffectiveStatus status(EffectiveStatus status) {
+    public static io.serviceregistry.proto.v1.EffectiveStatus status(EffectiveStatus status) {
         return ProtoEnumMapper.of(EFFECTIVE, status);
     }
 

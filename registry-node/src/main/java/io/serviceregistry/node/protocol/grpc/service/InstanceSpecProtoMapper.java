@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Converts instance specs and their health checks to and from the messages of the public API. */
-final class InstanceSpecProtoMapper {
+public final class InstanceSpecProtoMapper {
     private static final Map<ReportedStatus, DeclaredInstanceStatus> STATUSES =
             ProtoEnumMapper.fromSchema(DeclaredInstanceStatus.class, ReportedStatus.class, "REPORTED_STATUS_");
     static final Map<io.serviceregistry.proto.v1.CheckStatus, CheckStatus> CHECK_STATUSES = ProtoEnumMapper.fromSchema(
@@ -36,7 +36,7 @@ final class InstanceSpecProtoMapper {
     private InstanceSpecProtoMapper() {}
 
     /** Converts a submitted spec, and applies the defaults of the public API. The result must still be validated. */
-    static InstanceSpec.Builder fromSchema(String path, io.serviceregistry.proto.v1.InstanceSpec spec) {
+    public static InstanceSpec.Builder fromSchema(String path, io.serviceregistry.proto.v1.InstanceSpec spec) {
         return InstanceSpec.builder(GrpcRequestMapper.key(path + ".key", spec.hasKey(), spec.getKey()))
                 .endpoints(spec.getEndpointsList().stream()
                         .map(endpoint -> new Endpoint(endpoint.getName(), endpoint.getUri()))

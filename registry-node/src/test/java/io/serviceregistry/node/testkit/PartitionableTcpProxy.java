@@ -1,4 +1,4 @@
-package io.serviceregistry.client.cluster;
+package io.serviceregistry.node.testkit;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,14 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
  * A TCP proxy that simulates a network partition: it stops forwarding without closing connections. Data sent meanwhile is delivered after
  * the partition heals, as with TCP retransmission.
  */
-final class PartitionableTcpProxy implements AutoCloseable {
+public final class PartitionableTcpProxy implements AutoCloseable {
     private final ServerSocket serverSocket;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile InetSocketAddress target;
     private boolean cut; // guarded by this
 
     /** Starts listening at {@code at} and forwarding to {@code target}. */
-    PartitionableTcpProxy(InetSocketAddress at, InetSocketAddress target) {
+    public PartitionableTcpProxy(InetSocketAddress at, InetSocketAddress target) {
         this.target = target;
         try {
             serverSocket = new ServerSocket();
@@ -33,23 +33,23 @@ final class PartitionableTcpProxy implements AutoCloseable {
         spawn(this::accept);
     }
 
-    InetSocketAddress address() {
+    public InetSocketAddress address() {
         return (InetSocketAddress) serverSocket.getLocalSocketAddress();
     }
 
     /** Stops forwarding until {@link #heal} is called. */
-    synchronized void cut() {
+    public synchronized void cut() {
         cut = true;
     }
 
     /** Resumes forwarding. */
-    synchronized void heal() {
+    public synchronized void heal() {
         cut = false;
         notifyAll();
     }
 
     /** Forwards new connections to a different address, and closes the existing ones. */
-    void retarget(InetSocketAddress next) {
+    public void retarget(InetSocketAddress next) {
         target = next;
         closeConnections();
     }
@@ -87,6 +87,8 @@ final class PartitionableTcpProxy implements AutoCloseable {
         try {
             Socket upstream = new Socket();
             sockets.add(upstream);
+            upstream.setTcpNoDelay(true);
+            downstream.setTcpNoDelay(true);
             upstream.connect(target);
             spawn(() -> forward(downstream, upstream));
             forward(upstream, downstream);
