@@ -1,5 +1,6 @@
 package io.serviceregistry.node.api;
 
+import io.serviceregistry.node.api.federation.FederationOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.DiscoveryOperations;
@@ -28,4 +29,5 @@ public record ApiOperations(
         ServiceHistoryReader history,
         LockOperations locks,
         KeyValueOperations keys,
-        RemoteOperations remotes) {}
+        RemoteOperations remotes,
+        FederationOperations federation) {}

@@ -4,9 +4,11 @@ import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.NodeStatusProvider;
 import io.serviceregistry.node.api.cluster.StaleReadPolicy;
+import io.serviceregistry.node.api.federation.FederationOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
+import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.BlockingReader;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
@@ -71,6 +73,7 @@ import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.storage.disk.DiskMonitor;
 import io.serviceregistry.node.time.Clock;
 import io.serviceregistry.node.time.SystemClock;
+import io.serviceregistry.node.watch.WatchHub;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Collection;
@@ -245,17 +248,15 @@ final class NodeComponents {
                 admission);
         BlockingReader blockingReads = new BlockingReader(
                 reads, admission, views, replica.state().topicWaiters(), clock, threads.timer(), threads.completions());
+        WatchHub hub = replica.state().watches();
+        DiscoveryOperations discovery = new DiscoveryOperations(
+                roster.id(),
+                new LocalCatalogSource(reads, admission, replica.state().feed(), hub));
+        WatchOperations watches = new WatchOperations(roster.id(), reads, admission, hub);
         return new ApiOperations(
                 new RegistrationOperations(submissions, replica.renewals()::renew, admission),
-                new DiscoveryOperations(
-                        roster.id(),
-                        new LocalCatalogSource(
-                                reads,
-                                admission,
-                                replica.state().feed(),
-                                replica.state().watches())),
-                new WatchOperations(
-                        roster.id(), reads, admission, replica.state().watches()),
+                discovery,
+                watches,
                 new AdminOperations(
                         roster,
                         raft.consensus(),
@@ -281,7 +282,16 @@ final class NodeComponents {
                         mirrors,
                         reads,
                         submissions,
-                        admission));
+                        admission),
+                new FederationOperations(
+                        roster.id(),
+                        config.cluster().configuredId(),
+                        discovery,
+                        watches,
+                        new AuthorizedCatalogReader(reads, admission),
+                        hub,
+                        mirrors,
+                        clock));
     }
 
     private Collection<String> votersIfLeading() {

@@ -42,11 +42,8 @@ public final class ChangeLogView {
     public Page before(long revision, int index, Predicate<HistoryItem> filter, int limit) {
         List<HistoryItem> found = new ArrayList<>();
         long newest = log.last();
-        long next = Math.min(revision, newest);
-        while (next >= log.first()) {
-            long from = Math.max(log.first(), next - BLOCK_SIZE + 1);
-            // Empty if the oldest of these revisions was just evicted; the next iteration then reads a shorter range.
-            List<ChangeSet> sets = log.from(from, (int) (next - from + 1)).orElse(List.of());
+        List<ChangeSet> sets = log.through(Math.min(revision, newest), BLOCK_SIZE);
+        while (!sets.isEmpty()) {
             for (int i = sets.size() - 1; i >= 0; i--) {
                 ChangeSet set = sets.get(i);
                 int end = set.revision() == revision
@@ -63,7 +60,7 @@ public final class ChangeLogView {
                     }
                 }
             }
-            next = sets.isEmpty() ? next : from - 1;
+            sets = log.through(sets.get(0).revision() - 1, BLOCK_SIZE);
         }
         return new Page(found, log.first(), newest, false);
     }

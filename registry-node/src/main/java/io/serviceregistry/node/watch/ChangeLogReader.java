@@ -36,7 +36,7 @@ record ChangeLogReader(ChangeLog log, WatchFilter filter, WatchBatchLimits limit
 
     /** Returns the batch that starts at {@code revision}, or empty if that revision is no longer retained. */
     Optional<Batch> next(long revision) {
-        return log.last() - revision >= limits.coalesceLag() ? coalesced(revision) : uncoalesced(revision);
+        return log.countAfter(revision) >= limits.coalesceLag() ? coalesced(revision) : uncoalesced(revision);
     }
 
     private Optional<Batch> uncoalesced(long revision) {

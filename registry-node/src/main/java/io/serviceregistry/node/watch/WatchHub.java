@@ -10,11 +10,14 @@ import io.serviceregistry.node.feed.FairSlotPool;
 import io.serviceregistry.node.watch.WatchMessage.Resync.Reason;
 import io.serviceregistry.node.watch.WatchStartPoint.Resume;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +42,7 @@ public final class WatchHub implements ChangeSubscriber {
     private final Executor pool;
     private final FairSlotPool<WatchSlotOwner> open;
     private final SubscriptionIndex subscriptions = new SubscriptionIndex();
-    private final WatchCounters counts = new WatchCounters();
+    private final WatchCounters counts;
     /** Held while changes are appended or the subscriptions are accessed. */
     private final Lock marking = new ReentrantLock();
 
@@ -47,9 +50,10 @@ public final class WatchHub implements ChangeSubscriber {
     private final AtomicInteger tasks = new AtomicInteger();
 
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private final List<Runnable> tickListeners = new CopyOnWriteArrayList<>();
     private volatile long maxLag;
     private long authorizedRevision;
-    private @Nullable RuntimeException closeCause;
+    private volatile @Nullable RuntimeException closeCause;
 
     /**
      * @param current supplies the latest view, at least as new as the changes passed to {@link #onChanges}
@@ -64,6 +68,28 @@ public final class WatchHub implements ChangeSubscriber {
         this.pool = pool;
         this.open = new FairSlotPool<>(
                 limits.maxWatches(), displaced -> displaced.end(new TooManyWatchesException(limits.maxWatches())));
+        this.counts = new WatchCounters();
+    }
+
+    private WatchHub(WatchHub local, Supplier<CatalogView> current, IntSupplier mirrors) {
+        this.log = ChangeLog.withGaps(local.limits.maxChanges(), local.limits.maxBytes(), mirrors);
+        this.log.reset(current.get().image().revision());
+        this.limits = local.limits;
+        this.current = current;
+        this.thread = local.thread;
+        this.pool = local.pool;
+        this.open = local.open;
+        this.counts = local.counts;
+    }
+
+    /**
+     * Returns a hub for a mirror, which starts at the current view and accepts gaps between revisions. It shares this hub's threads,
+     * counters and limit of open watches.
+     *
+     * @param mirrors supplies the number of mirrors, which together retain about as many changes as this hub
+     */
+    public WatchHub forMirror(Supplier<CatalogView> current, IntSupplier mirrors) {
+        return new WatchHub(this, current, mirrors);
     }
 
     @Override
@@ -154,6 +180,11 @@ public final class WatchHub implements ChangeSubscriber {
         listeners.add(listener);
     }
 
+    /** Adds a listener that runs with each {@link #tick}. It must not block or throw. */
+    public void addTickListener(Runnable listener) {
+        tickListeners.add(listener);
+    }
+
     /** Sends bookmarks to idle watches, and closes watches that are too slow or no longer authorized. Must be called once a second. */
     public void tick() {
         enqueue(() -> {
@@ -168,14 +199,36 @@ public final class WatchHub implements ChangeSubscriber {
             maxLag = worst;
             subscriptions.nextBookmarkGroup().forEach(each -> each.bookmark(last));
         });
+        tickListeners.forEach(Runnable::run);
     }
 
     /** Starts a watch, or throws {@link TooManyWatchesException} if the limit is reached and the caller has its fair share. */
     public WatchSubscription watch(WatchStartPoint start, WatchFilter filter, WatchSink sink) {
         String caller = start.authorizer().caller();
+        WatchSubscription subscription = create(start, filter, sink, done -> open.remove(caller, done));
+        if (!open.tryAdd(caller, subscription)) {
+            throw new TooManyWatchesException(limits.maxWatches());
+        }
+        enqueue(() -> register(subscription, start, Reason.OTHER_CLUSTER));
+        return subscription;
+    }
+
+    /**
+     * Starts a watch for a stream that already has a {@linkplain #acquireSlot slot}.
+     *
+     * @param reason the reason of the initial resync if the resume point does not belong to this catalog
+     */
+    public WatchSubscription attach(WatchStartPoint start, Reason reason, WatchFilter filter, WatchSink sink) {
+        WatchSubscription subscription = create(start, filter, sink, done -> {});
+        enqueue(() -> register(subscription, start, reason));
+        return subscription;
+    }
+
+    private WatchSubscription create(
+            WatchStartPoint start, WatchFilter filter, WatchSink sink, Consumer<WatchSubscription> onClose) {
         long position =
                 start.resume().map(Resume::revision).orElse(start.view().image().revision());
-        WatchSubscription subscription = new WatchSubscription(
+        return new WatchSubscription(
                 filter,
                 start.authorizer(),
                 sink,
@@ -186,12 +239,7 @@ public final class WatchHub implements ChangeSubscriber {
                 current,
                 pool,
                 counts,
-                done -> onClose(caller, done));
-        if (!open.tryAdd(caller, subscription)) {
-            throw new TooManyWatchesException(limits.maxWatches());
-        }
-        enqueue(() -> register(subscription, start));
-        return subscription;
+                onClose.andThen(done -> enqueue(() -> subscriptions.remove(done))));
     }
 
     /**
@@ -207,7 +255,7 @@ public final class WatchHub implements ChangeSubscriber {
         return () -> open.remove(caller, stream);
     }
 
-    private void register(WatchSubscription subscription, WatchStartPoint start) {
+    private void register(WatchSubscription subscription, WatchStartPoint start, Reason ifNotSameCluster) {
         RuntimeException cause = closeCause;
         if (cause != null) {
             subscription.end(cause);
@@ -221,7 +269,7 @@ public final class WatchHub implements ChangeSubscriber {
         if (resume == null) {
             follow(subscription, start.view().image().revision());
         } else if (!resume.sameCluster()) {
-            resync(subscription, start.view(), Reason.OTHER_CLUSTER);
+            resync(subscription, start.view(), ifNotSameCluster);
         } else if (resume.revision() + 1 < log.first()
                 || resume.revision() < start.authorizer().unchangedSince()) {
             resync(subscription, start.view(), Reason.HISTORY_GONE);
@@ -260,6 +308,16 @@ public final class WatchHub implements ChangeSubscriber {
         });
     }
 
+    /** Returns the cause that was given to {@link #closeAll}, or empty if the hub accepts watches. */
+    public Optional<RuntimeException> closeCause() {
+        return Optional.ofNullable(closeCause);
+    }
+
+    /** Returns the executor that runs the subscriptions. */
+    public Executor pool() {
+        return pool;
+    }
+
     /** Returns read-only access to the retained changes. */
     public ChangeLogView history() {
         return new ChangeLogView(log);
@@ -276,10 +334,5 @@ public final class WatchHub implements ChangeSubscriber {
 
     public WatchCounters counts() {
         return counts;
-    }
-
-    private void onClose(String caller, WatchSubscription subscription) {
-        open.remove(caller, subscription);
-        enqueue(() -> subscriptions.remove(subscription));
     }
 }

@@ -34,7 +34,9 @@ public sealed interface WatchMessage {
             /** This node installed a snapshot from another node, and so lacks the intermediate changes. */
             STATE_REPLACED,
             /** The watcher's revision belongs to a different cluster. */
-            OTHER_CLUSTER
+            OTHER_CLUSTER,
+            /** A watch with failover continues in another cluster. */
+            FAILOVER
         }
     }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe.
  */
-public final class WatchSubscription implements WatchSlotOwner {
+public final class WatchSubscription implements WatchHandle, WatchSlotOwner {
     private static final Logger LOG = LoggerFactory.getLogger(WatchSubscription.class);
 
     /** Maximum number of steps in one run, after which the pool thread is yielded to other subscriptions. */
@@ -159,14 +159,14 @@ public final class WatchSubscription implements WatchSlotOwner {
         return closed.get();
     }
 
-    /** Cancels the watch because the watcher has disconnected. Nothing more is sent. */
+    @Override
     public void cancel() {
         if (closed.compareAndSet(false, true)) {
             onClose.accept(this);
         }
     }
 
-    /** Schedules a run that sends any pending messages. Must be called when the watcher becomes ready again. Never blocks. */
+    @Override
     public void wake() {
         if (!closed.get() && wakes.getAndIncrement() == 0) {
             executor.execute(this::run);

@@ -178,7 +178,7 @@ public final class AdmissionControl {
     }
 
     /** Returns this node's current catalog view, which may be stale. */
-    CatalogView view() {
+    public CatalogView view() {
         return views.current();
     }
 
@@ -243,7 +243,7 @@ public final class AdmissionControl {
         });
     }
 
-    boolean isDiverged() {
+    public boolean isDiverged() {
         return readiness.divergence().isPresent();
     }
 }

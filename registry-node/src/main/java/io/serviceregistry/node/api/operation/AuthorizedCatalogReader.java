@@ -7,15 +7,49 @@ import io.serviceregistry.node.api.request.ApiRequestKind;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.replication.ViewPublisher;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Provides catalog views to API operations, enforcing admission, read consistency and permissions. Thread-safe and non-blocking. */
-record AuthorizedCatalogReader(ConsistentViewProvider consistency, AdmissionControl admission) {
+public record AuthorizedCatalogReader(ConsistentViewProvider consistency, AdmissionControl admission) {
+    /** An authorized request for mirrors, and the local view that authorized it. */
+    public record FederatedRead(AdmittedRequest ticket, AuthorizedReadView local) {}
+
     /** Admits a read and returns its view. The future fails as described in {@link ConsistentViewProvider}, or with {@link AuthorizationException}. */
     CompletableFuture<AuthorizedReadView> view(
             ApiCaller caller, RequiredPermission need, ReadConsistencyParameters read) {
         read.check("read");
         return view(admission.admitRead(caller, ApiRequestKind.READ, read, need), read);
+    }
+
+    /** Admits and authorizes a read or a watch of mirrors, like a LOCAL read. The home of the namespace may be another cluster. */
+    public CompletableFuture<FederatedRead> federated(
+            ApiCaller caller, ApiRequestKind kind, RequiredPermission... needs) {
+        return authorize(admission
+                .admitRead(caller, kind, ReadConsistencyParameters.LOCAL, needs)
+                .ignoringHomes());
+    }
+
+    /**
+     * Like {@link #federated}, but then waits for a mirror to reach a revision, and authorizes the request again.
+     *
+     * @param mirror supplies the views of the mirror, or throws if it has none
+     */
+    public CompletableFuture<FederatedRead> federatedAtLeast(
+            ApiCaller caller,
+            ApiRequestKind kind,
+            Supplier<ViewPublisher> mirror,
+            long revision,
+            RequiredPermission... needs) {
+        return federated(caller, kind, needs)
+                .thenCompose(read -> consistency
+                        .atLeast(mirror.get(), revision, caller.timeout())
+                        .thenCompose(reached -> authorize(read.ticket())));
+    }
+
+    private CompletableFuture<FederatedRead> authorize(AdmittedRequest ticket) {
+        return view(ticket, ReadConsistencyParameters.LOCAL).thenApply(local -> new FederatedRead(ticket, local));
     }
 
     /**

@@ -69,13 +69,13 @@ public final class ConsistentViewProvider {
         counter(options.level()).increment();
         return switch (options.level()) {
             case LINEARIZABLE -> limitWaiting(barrier.await(timeout));
-            case AT_LEAST -> atLeast(options.minRevision(), timeout);
+            case AT_LEAST -> atLeast(views, options.minRevision(), timeout);
             case LOCAL -> local(options.maxAgeMillis());
         };
     }
 
     /** Returns this node's current view and an upper bound on its age. */
-    AuthorizedReadView now() {
+    public AuthorizedReadView now() {
         // Reads the age first: if a view is published in between, the response is fresher than reported, never staler.
         OptionalLong ageMillis = freshness.ageMillis();
         return new AuthorizedReadView(views.current(), ageMillis, Permissions.NONE);
@@ -88,18 +88,22 @@ public final class ConsistentViewProvider {
                 .orElseGet(() -> CompletableFuture.completedFuture(view));
     }
 
-    /** Returns the error for a local view that may be older than the given age, of which 0 means no limit. */
-    static Optional<NotFreshEnoughException> findTooOld(AuthorizedReadView view, long maxAgeMillis) {
+    /** Returns the error for a view that may be older than the given age, of which 0 means no limit. */
+    public static Optional<NotFreshEnoughException> findTooOld(AuthorizedReadView view, long maxAgeMillis) {
         OptionalLong ageMillis = view.isAgeUnknown() ? OptionalLong.empty() : view.ageMillis();
         if (maxAgeMillis != 0 && (ageMillis.isEmpty() || ageMillis.getAsLong() > maxAgeMillis)) {
             String age = ageMillis.isEmpty() ? "unknown" : ageMillis.getAsLong() + " ms";
+            String state = view.origin().isLocal()
+                    ? "the local state"
+                    : "the mirror of " + view.origin().remoteName();
             return Optional.of(new NotFreshEnoughException(
-                    "the age of the local state is " + age + " (requested maximum: " + maxAgeMillis + " ms)"));
+                    "the age of " + state + " is " + age + " (requested maximum: " + maxAgeMillis + " ms)"));
         }
         return Optional.empty();
     }
 
-    private CompletableFuture<AuthorizedReadView> atLeast(long revision, Duration timeout) {
+    /** Returns a view of the local catalog or of a mirror that has reached a revision, without permissions. */
+    CompletableFuture<AuthorizedReadView> atLeast(ViewPublisher views, long revision, Duration timeout) {
         CatalogView current = views.current();
         if (current.image().revision() >= revision) {
             return CompletableFuture.completedFuture(withoutPermissions(current));

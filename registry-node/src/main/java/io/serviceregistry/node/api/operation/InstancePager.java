@@ -19,7 +19,7 @@ public record InstancePager(PageTokenCodec tokens, String after, int limit) {
     public record Page(int from, int to, String nextToken) {}
 
     /** Returns the pager for a query. Throws {@link FieldValidationException} or {@link InvalidPageTokenException} if the query is invalid. */
-    static InstancePager forQuery(
+    public static InstancePager forQuery(
             String clusterId, ServiceKey service, InstanceSelectionCriteria criteria, DiscoveryQuery query) {
         PageTokenCodec tokens = PageTokenCodec.ofInstances(clusterId, service, criteria, query.selector());
         int limit =

@@ -17,7 +17,7 @@ import io.serviceregistry.node.core.view.InstanceSelector;
 public record InstanceSelectionCriteria(
         HealthFilter filter, InstanceSelector selector, String preferredZone, int minInZone) {
     /** Upper bound on instance counts in a query. Equals the default limit of instances per service. */
-    static final int MAX_INSTANCES = 100_000;
+    public static final int MAX_INSTANCES = 100_000;
 
     private static final int DEFAULT_MIN_IN_ZONE = 1;
 
@@ -27,7 +27,7 @@ public record InstanceSelectionCriteria(
     }
 
     /** Returns the criteria of a query, or throws {@link FieldValidationException} if the query is invalid. */
-    static InstanceSelectionCriteria from(DiscoveryQuery query) {
+    public static InstanceSelectionCriteria from(DiscoveryQuery query) {
         InstanceSelector selector = SelectorParser.parse("selector", query.selector());
         PreferredZone zone = query.zone();
         String name =
@@ -45,7 +45,7 @@ public record InstanceSelectionCriteria(
     }
 
     /** Returns true if an instance matches both the health filter and the selector. */
-    boolean accepts(InstanceView instance) {
+    public boolean accepts(InstanceView instance) {
         return filter.includes(instance) && selector.matches(instance.instance().spec());
     }
 

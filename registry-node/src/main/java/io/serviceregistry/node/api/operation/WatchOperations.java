@@ -76,9 +76,7 @@ public final class WatchOperations {
      * @throws NotServingException if the caller must use another node
      */
     public CompletableFuture<WatchSubscription> watch(ApiCaller caller, WatchParameters query, WatchSink outlet) {
-        WatchFilter filter = filter(query);
-        query.read().check("read");
-        query.resume().ifPresent(WatchOperations::check);
+        WatchFilter filter = validate(query);
         AdmittedRequest ticket = reads.admission()
                 .admitRead(caller, ApiRequestKind.WATCH, query.read(), CallerWatchAuthorizer.needs(filter));
         return reads.view(ticket, query.read())
@@ -156,6 +154,14 @@ public final class WatchOperations {
     private boolean isSameCluster(ResumePoint point, AuthorizedReadView from) {
         return point.clusterId().equals(clusterId)
                 && (point.foundingId() == 0 || point.foundingId() == from.view().bootstrapId());
+    }
+
+    /** Returns the filter of a watch, or throws {@link FieldValidationException} if the query is invalid. */
+    public static WatchFilter validate(WatchParameters query) {
+        WatchFilter filter = filter(query);
+        query.read().check("read");
+        query.resume().ifPresent(WatchOperations::check);
+        return filter;
     }
 
     private static WatchFilter filter(WatchParameters query) {

@@ -20,6 +20,10 @@ public record WatchParameters(
         String selector,
         ReadConsistencyParameters read,
         Optional<ResumePoint> resume) {
-    /** The cluster and revision that an earlier watch reached, from which a new watch resumes. */
-    public record ResumePoint(String clusterId, long foundingId, long revision) {}
+    /**
+     * The cluster and revision that an earlier watch reached, from which a new watch resumes.
+     *
+     * @param tag the resume tag of a federated watch, or 0 if there is none
+     */
+    public record ResumePoint(String clusterId, long foundingId, long revision, long tag) {}
 }

@@ -43,13 +43,14 @@ public record AuthorizedReadView(
     }
 
     /**
-     * Rejects an empty response from a view of unknown age: the node cannot know that nothing was registered since.
+     * Rejects an empty response from a local view of unknown age: the node cannot know that nothing was registered since, and another
+     * node may. A mirror of unknown age is served like any other stale mirror.
      *
      * @param found whether the response has content; evaluated only if the age is unknown
      * @throws NotServingException if the age is unknown and the response is empty
      */
     public void requireKnown(BooleanSupplier found) {
-        if (isAgeUnknown() && !found.getAsBoolean()) {
+        if (origin.isLocal() && isAgeUnknown() && !found.getAsBoolean()) {
             throw new NotServingException(
                     NotServingException.Reason.NOT_READY,
                     "the node has not caught up with a majority since it started, and its disk has no result for this request");

@@ -60,6 +60,13 @@ public final class CallerWatchAuthorizer implements WatchAuthorizer {
                 : requested;
     }
 
+    /** Returns a text that differs between two watches of a whole namespace if their callers see different services. */
+    public String visibility() {
+        return watchesNamespace()
+                ? initialPermissions.visiblePatterns(requested.namespace()).toString()
+                : "";
+    }
+
     @Override
     public String caller() {
         return ticket.nameOrAddress();

@@ -127,6 +127,28 @@ public record CatalogView(StateImage image) {
                 image.digest()));
     }
 
+    /** Returns this view with the access policy of another one. */
+    public CatalogView withAccessOf(CatalogView other) {
+        return new CatalogView(new StateImage(
+                image.scalars(),
+                image.services(),
+                image.instances(),
+                image.leases(),
+                image.replacedLeases(),
+                image.overrides(),
+                image.expiries(),
+                image.preserved(),
+                image.clients(),
+                image.requests(),
+                image.comparison(),
+                other.image.access(),
+                image.history(),
+                image.locks(),
+                image.keys(),
+                image.federation(),
+                image.digest()));
+    }
+
     /** Returns true if the namespace has a service whose name starts with the given prefix. */
     public boolean hasServiceWithPrefix(ServiceKey prefix) {
         ServiceKey next = image.services().ceilingKey(prefix);

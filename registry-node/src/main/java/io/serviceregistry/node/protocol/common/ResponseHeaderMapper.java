@@ -3,6 +3,7 @@ package io.serviceregistry.node.protocol.common;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogOrigin;
 import io.serviceregistry.node.config.cluster.ClusterTopology;
 import io.serviceregistry.node.core.command.CommandPosition;
 import io.serviceregistry.node.core.view.CatalogView;
@@ -27,14 +28,33 @@ public record ResponseHeaderMapper(ClusterTopology cluster, ConsensusView consen
                 .build();
     }
 
-    /** Returns the response header for a read, including the age of the data if it is known. */
+    /** Returns the response header for a read, including the age of the data if it is known. For a mirror, it names the remote cluster. */
     public ResponseHeader of(AuthorizedReadView from) {
+        return read(from).build();
+    }
+
+    /** Like {@link #of(AuthorizedReadView)}, but also names the local cluster. */
+    public ResponseHeader withCluster(AuthorizedReadView from) {
+        ResponseHeader.Builder header = read(from);
+        return (from.origin().isLocal() ? header.setCluster(cluster.id()) : header).build();
+    }
+
+    private ResponseHeader.Builder read(AuthorizedReadView from) {
         ResponseHeader.Builder header = withState(localHeader(), from.state());
         from.ageMillis().ifPresent(header::setAgeMillis);
         if (from.isAgeUnknown()) {
             header.setAgeUnknown(true);
         }
-        return header.build();
+        CatalogOrigin origin = from.origin();
+        if (!origin.isLocal()) {
+            header.setCluster(origin.remoteName())
+                    .setClusterId(origin.clusterId())
+                    .setFoundingId(from.view().bootstrapId());
+        }
+        if (origin.stale()) {
+            header.setStale(true);
+        }
+        return header;
     }
 
     /** Returns the response header for the state in the given view. */

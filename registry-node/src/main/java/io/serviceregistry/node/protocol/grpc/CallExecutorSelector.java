@@ -5,6 +5,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.serviceregistry.node.auth.TokenFormat;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -41,8 +42,10 @@ public record CallExecutorSelector(Executor renewals, Executor pool, IntSupplier
 
     private static final Metadata.Key<String> ENCODING =
             Metadata.Key.of("grpc-encoding", Metadata.ASCII_STRING_MARSHALLER);
-    private static final String LOOKUP =
-            DiscoveryServiceGrpc.getDiscoverMethod().getFullMethodName();
+    private static final Set<String> LOOKUPS = Set.of(
+            DiscoveryServiceGrpc.getDiscoverMethod().getFullMethodName(),
+            FederationServiceGrpc.getDiscoverInClusterMethod().getFullMethodName(),
+            FederationServiceGrpc.getDiscoverWithFailoverMethod().getFullMethodName());
     private static final Set<String> RENEWALS = Set.of(
             RegistrationServiceGrpc.getRenewMethod().getFullMethodName(),
             RegistrationServiceGrpc.getKeepAliveMethod().getFullMethodName());
@@ -75,7 +78,7 @@ public record CallExecutorSelector(Executor renewals, Executor pool, IntSupplier
         if (WRITES.contains(method)) {
             return step -> executeWrite(step, receivedBytes);
         }
-        return LOOKUP.equals(method) ? null : pool;
+        return LOOKUPS.contains(method) ? null : pool;
     }
 
     /**

@@ -1,10 +1,12 @@
 package io.serviceregistry.node.protocol.rest;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.proto.v1.GetInstanceResponse;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -51,7 +53,18 @@ final class EntityTag {
     /** Returns the ETag of a response, which must not contain lease state. */
     static String of(String clusterId, Message response) {
         Message.Builder content = response.toBuilder();
-        content.clearField(response.getDescriptorForType().findFieldByName("header"));
+        FieldDescriptor headerField = response.getDescriptorForType().findFieldByName("header");
+        content.clearField(headerField);
+        if (response.getField(headerField) instanceof ResponseHeader header && header.hasCluster()) {
+            // A cached response must not hide a failover, or that its mirror has become stale.
+            content.setField(
+                    headerField,
+                    ResponseHeader.newBuilder()
+                            .setCluster(header.getCluster())
+                            .setClusterId(header.getClusterId())
+                            .setStale(header.getStale())
+                            .build());
+        }
         MessageDigest digest = sha256();
         digest.update(clusterId.getBytes(StandardCharsets.UTF_8));
         CodedOutputStream coded =

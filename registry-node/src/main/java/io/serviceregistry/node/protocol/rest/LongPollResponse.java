@@ -94,8 +94,11 @@ final class LongPollResponse extends StreamedWatchResponse {
     }
 
     private static String position(ResumePoint point) {
+        String tag = point.getResumeTag() == 0
+                ? ""
+                : ",\"resume_tag\":\"" + Long.toUnsignedString(point.getResumeTag()) + '"';
         return "\"cluster_id\":\"" + point.getClusterId() + "\",\"founding_id\":\"" + point.getFoundingId()
-                + "\",\"revision\":\"" + Long.toUnsignedString(point.getRevision()) + '"';
+                + "\",\"revision\":\"" + Long.toUnsignedString(point.getRevision()) + '"' + tag;
     }
 
     @Override

@@ -83,7 +83,7 @@ final class OpenApiDocument {
                     .put("required", true);
         }
         for (String name : reader.queryNames()) {
-            if (reader.parameters().names().contains(name)) {
+            if (reader.parameters().names().contains(name) && !binding.isUnused(name)) {
                 parameter(parameters, reader, name).put("in", "query");
             }
         }
@@ -110,6 +110,9 @@ final class OpenApiDocument {
             poll.put("type", "object");
             ObjectNode properties = poll.putObject("properties");
             addStrings(properties, "cluster_id", "founding_id", "revision");
+            if (binding.isFederated()) {
+                addStrings(properties, RestWatchHandler.RESUME_TAG);
+            }
             properties.putObject("responses").put("type", "array").set("items", message);
         } else if (binding.method().isServerStreaming()) {
             String type = binding.method().getOutputType().getName();

@@ -55,6 +55,21 @@ record RestBinding(MethodDescriptor method, HttpMethod http, PathTemplate path, 
         return path.text().endsWith(":poll");
     }
 
+    /** Returns true if the method belongs to {@code FederationService}, whose responses may come from another cluster. */
+    boolean isFederated() {
+        return method.getService().getName().equals("FederationService");
+    }
+
+    /** Returns true for a field that the request shares with other methods, and that this method rejects or ignores. */
+    boolean isUnused(String field) {
+        return switch (field) {
+            case "cluster" -> !method.getName().endsWith("InCluster");
+            case "min_healthy" -> !method.getName().endsWith("WithFailover");
+            case "resume.resume_tag" -> !isFederated();
+            default -> false;
+        };
+    }
+
     /** Returns the unique OpenAPI operation id. An additional binding is named after its resource, as in {@code SetOverrideOfZone}. */
     String name() {
         if (isLongPoll()) {

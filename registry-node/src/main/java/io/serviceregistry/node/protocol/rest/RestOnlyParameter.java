@@ -35,11 +35,18 @@ record RestOnlyParameter(String name, boolean inQuery, String type, String descr
                             + " full snapshot is returned immediately."));
             extras.add(query(
                     RestWatchHandler.CLUSTER_ID,
-                    "The `cluster_id` of the previous response. Defaults to this node's. If it differs, a"
-                            + " full snapshot is returned."));
+                    "The `cluster_id` of the previous response. "
+                            + (binding.isFederated() ? "Required with `after`." : "Defaults to this node's.")
+                            + " If it differs, a full snapshot is returned."));
             extras.add(query(
                     RestWatchHandler.FOUNDING_ID,
                     "The `founding_id` of the previous response. If it differs, a full snapshot is returned."));
+            if (binding.isFederated()) {
+                extras.add(
+                        query(
+                                RestWatchHandler.RESUME_TAG,
+                                "The `resume_tag` of the previous response. If it is no longer valid, a full snapshot is returned."));
+            }
             extras.add(query(
                     RestWatchHandler.WAIT,
                     "How long to wait for a change, such as `30s` (the default) or `500ms`. Values up to 60s"

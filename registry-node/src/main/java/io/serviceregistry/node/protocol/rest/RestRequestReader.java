@@ -119,6 +119,7 @@ final class RestRequestReader {
 
     private String expected() {
         List<String> names = new ArrayList<>(queryNames);
+        names.removeIf(binding::isUnused);
         return names.isEmpty() ? "no parameters in the query" : "a known parameter: one of " + names;
     }
 }

@@ -28,6 +28,7 @@ record RestWatchHandler(
     static final String AFTER = "after";
     static final String CLUSTER_ID = "cluster_id";
     static final String FOUNDING_ID = "founding_id";
+    static final String RESUME_TAG = "resume_tag";
     static final String WAIT = "wait";
 
     private static final Pattern TIME = Pattern.compile("(\\d{1,6})(ms|s)");
@@ -64,12 +65,18 @@ record RestWatchHandler(
             Duration wait = parseWait(RestRequestReader.singleValue(query, WAIT, DEFAULT_WAIT));
             WatchRequest.Builder watch = read(ctx, query);
             String after = RestRequestReader.singleValue(query, AFTER, "");
-            String cluster = RestRequestReader.singleValue(query, CLUSTER_ID, clusterId);
+            String cluster = RestRequestReader.singleValue(query, CLUSTER_ID, binding.isFederated() ? "" : clusterId);
             String founding = RestRequestReader.singleValue(query, FOUNDING_ID, "0");
+            String tag = RestRequestReader.singleValue(query, RESUME_TAG, "0");
             if (!after.isEmpty()) {
+                if (binding.isFederated() && cluster.isEmpty()) {
+                    throw FieldValidationException.describing(
+                            CLUSTER_ID, "absent", "the cluster_id of the response that had this revision");
+                }
                 watch.setResume(ResumePoint.newBuilder()
                         .setClusterId(cluster)
                         .setFoundingId(number(FOUNDING_ID, founding))
+                        .setResumeTag(number(RESUME_TAG, tag))
                         .setRevision(number(AFTER, after)));
             }
             ctx.setRequestTimeout(TimeoutMode.SET_FROM_NOW, START_TIMEOUT.plus(wait));

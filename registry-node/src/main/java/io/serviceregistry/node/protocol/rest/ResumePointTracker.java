@@ -11,10 +11,11 @@ import java.util.regex.Pattern;
 
 /**
  * Tracks the point from which the client of a watch can resume. As a server-sent event id, it has the form
- * {@code CLUSTER_ID@FOUNDING_ID:REVISION}. The bootstrap id ({@code FOUNDING_ID}) is omitted if the cluster has none.
+ * {@code CLUSTER_ID@FOUNDING_ID:REVISION}. The bootstrap id ({@code FOUNDING_ID}) is omitted if the cluster has none. A federated
+ * watch appends {@code ~RESUME_TAG}.
  */
 final class ResumePointTracker {
-    private static final Pattern ID = Pattern.compile("(.+?)(?:@([0-9]{1,16}))?:([^:]+)");
+    private static final Pattern ID = Pattern.compile("(.+?)(?:@([0-9]{1,16}))?:([^:~]+)(?:~([0-9]{1,16}))?");
 
     private volatile ResumePoint reached;
 
@@ -31,11 +32,13 @@ final class ResumePointTracker {
                 ResumePoint.newBuilder()
                         .setClusterId(synced.getClusterId())
                         .setFoundingId(synced.getFoundingId())
-                        .setRevision(synced.getRevision());
+                        .setRevision(synced.getRevision())
+                        .setResumeTag(synced.getResumeTag());
             case BOOKMARK ->
                 reached.toBuilder()
                         .setFoundingId(response.getBookmark().getHeader().getFoundingId())
-                        .setRevision(response.getBookmark().getRevision());
+                        .setRevision(response.getBookmark().getRevision())
+                        .setResumeTag(response.getBookmark().getHeader().getResumeTag());
             case CHANGES ->
                 response.getChanges().getContinues()
                         ? null
@@ -52,7 +55,8 @@ final class ResumePointTracker {
 
     static String format(ResumePoint point) {
         String founding = point.getFoundingId() == 0 ? "" : "@" + point.getFoundingId();
-        return point.getClusterId() + founding + ':' + Long.toUnsignedString(point.getRevision());
+        String tag = point.getResumeTag() == 0 ? "" : "~" + Long.toUnsignedString(point.getResumeTag());
+        return point.getClusterId() + founding + ':' + Long.toUnsignedString(point.getRevision()) + tag;
     }
 
     /** Parses the event id that a client sends in a header. */
@@ -66,6 +70,7 @@ final class ResumePointTracker {
                     .setClusterId(parts.group(1))
                     .setFoundingId(parts.group(2) == null ? 0 : Long.parseLong(parts.group(2)))
                     .setRevision(Long.parseUnsignedLong(parts.group(3)))
+                    .setResumeTag(parts.group(4) == null ? 0 : Long.parseLong(parts.group(4)))
                     .build();
         } catch (NumberFormatException e) {
             throw invalidId(header, id);

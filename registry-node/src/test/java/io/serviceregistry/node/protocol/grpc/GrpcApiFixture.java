@@ -12,9 +12,11 @@ import io.serviceregistry.node.api.cluster.ClusterEventLog;
 import io.serviceregistry.node.api.cluster.ConsistencyCheckStatus;
 import io.serviceregistry.node.api.cluster.NodeStatusReport;
 import io.serviceregistry.node.api.cluster.StateVersion;
+import io.serviceregistry.node.api.federation.FederationOperations;
 import io.serviceregistry.node.api.operation.AdminOperations;
 import io.serviceregistry.node.api.operation.AdmissionControl;
 import io.serviceregistry.node.api.operation.ApiCommandSubmitter;
+import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.operation.BackupOperations;
 import io.serviceregistry.node.api.operation.BlockingReader;
 import io.serviceregistry.node.api.operation.ConsistentViewProvider;
@@ -188,10 +190,14 @@ public final class GrpcApiFixture implements AutoCloseable {
                 timer);
         BlockingReader blockingReads =
                 new BlockingReader(reads, admission, log.views(), log.waiters(), clock, timer, Runnable::run);
+        DiscoveryOperations discovery =
+                new DiscoveryOperations("local", new LocalCatalogSource(reads, admission, feed, hub));
+        WatchOperations watches = new WatchOperations("local", reads, admission, hub);
+        MirrorSet mirrors = new MirrorSet(Duration.ofSeconds(30), clock);
         useCases = new ApiOperations(
                 new RegistrationOperations(submissions, log, admission),
-                new DiscoveryOperations("local", new LocalCatalogSource(reads, admission, feed, hub)),
-                new WatchOperations("local", reads, admission, hub),
+                discovery,
+                watches,
                 administration,
                 new StatusOverrideLister("local", reads, admission),
                 new BackupOperations("1.2.3", reads, admission, new ManualClock()),
@@ -201,8 +207,16 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new ServiceHistoryReader("local", reads, admission),
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
-                new RemoteOperations(
-                        "local", "dc1", new MirrorSet(Duration.ofSeconds(30), clock), reads, submissions, admission));
+                new RemoteOperations("local", "dc1", mirrors, reads, submissions, admission),
+                new FederationOperations(
+                        "local",
+                        "local",
+                        discovery,
+                        watches,
+                        new AuthorizedCatalogReader(reads, admission),
+                        hub,
+                        mirrors,
+                        clock));
         services = PublicGrpcServices.of(useCases, admission, CLUSTER, consensus, backupThreads, Runnable::run);
         xds = XdsServer.start(XDS, useCases, admission, XDS_HEAP_BYTES, new SystemClock(), timer);
         allServices = Stream.concat(services.stream(), Stream.of(new BidiStreamGrpcService(xds)))

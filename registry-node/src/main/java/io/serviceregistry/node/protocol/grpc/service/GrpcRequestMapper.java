@@ -189,19 +189,23 @@ final class GrpcRequestMapper {
         return number == 0 ? HealthFilter.HEALTHY : requireKnown("filter", FILTERS, filter, number);
     }
 
-    static DiscoveryQuery discover(DiscoverRequest request) {
+    static DiscoveryQuery discover(DiscoverRequest request, Level defaultLevel) {
         return new DiscoveryQuery(
                 new ServiceKey(request.getNamespace(), request.getService()),
                 filter(request.getFilter(), request.getFilterValue()),
                 request.getSelector(),
                 new PreferredZone(request.getPreferredZone(), Integer.toUnsignedLong(request.getMinInZone())),
                 new PageRequest(Integer.toUnsignedLong(request.getLimit()), request.getPageToken()),
-                read(request.getRead()));
+                read(request.getRead(), defaultLevel));
     }
 
     static ReadConsistencyParameters read(io.serviceregistry.proto.v1.ReadOptions read) {
+        return read(read, Level.LINEARIZABLE);
+    }
+
+    static ReadConsistencyParameters read(io.serviceregistry.proto.v1.ReadOptions read, Level defaultLevel) {
         Level level = read.getConsistencyValue() == 0
-                ? Level.LINEARIZABLE
+                ? defaultLevel
                 : requireKnown("read.consistency", LEVELS, read.getConsistency(), read.getConsistencyValue());
         return new ReadConsistencyParameters(level, read.getMinRevision(), read.getMaxAgeMillis());
     }
@@ -212,18 +216,19 @@ final class GrpcRequestMapper {
                 waitMillis == 0 ? Long.MAX_VALUE : FieldValidator.number("wait_millis", waitMillis, 0, Long.MAX_VALUE));
     }
 
-    static WatchParameters watch(WatchRequest request) {
+    static WatchParameters watch(WatchRequest request, Level defaultLevel) {
         return new WatchParameters(
                 request.getNamespace(),
                 request.getServicesList(),
                 filter(request.getFilter(), request.getFilterValue()),
                 request.getSelector(),
-                read(request.getRead()),
+                read(request.getRead(), defaultLevel),
                 request.hasResume()
                         ? Optional.of(new WatchParameters.ResumePoint(
                                 request.getResume().getClusterId(),
                                 request.getResume().getFoundingId(),
-                                request.getResume().getRevision()))
+                                request.getResume().getRevision(),
+                                request.getResume().getResumeTag()))
                         : Optional.empty());
     }
 

@@ -1,49 +1,67 @@
 package io.serviceregistry.node.protocol.grpc.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
-import io.serviceregistry.node.api.operation.WatchOperations;
+import io.serviceregistry.node.api.federation.FederatedWatchSink;
 import io.serviceregistry.node.api.operation.WatchParameters;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.net.limits.MemoryReservation;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.protocol.grpc.CallerContext;
 import io.serviceregistry.node.protocol.grpc.ResponseMemoryInterceptor;
 import io.serviceregistry.node.protocol.grpc.UnaryResponder;
+import io.serviceregistry.node.watch.WatchHandle;
 import io.serviceregistry.node.watch.WatchMessage;
-import io.serviceregistry.node.watch.WatchSink;
-import io.serviceregistry.node.watch.WatchSubscription;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
-import io.serviceregistry.proto.v1.WatchRequest;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Sends the events of one watch to a gRPC client. For a slow client, one response is held in gRPC's buffers and the remaining events stay
  * in the change log. Thread-safe.
  */
-final class GrpcWatchStream implements WatchSink {
+final class GrpcWatchStream implements FederatedWatchSink {
+    /** The API operation that starts a watch. */
+    interface Starter {
+        CompletableFuture<? extends WatchHandle> start(
+                ApiCaller caller, WatchParameters query, FederatedWatchSink sink);
+    }
+
     private final MemoryReservation reservation = ResponseMemoryInterceptor.reservation();
     private final ServerCallStreamObserver<EncodedWatchResponse> caller;
     private final WatchResponseMapper mapper;
     private final WatchParameters query;
-    private final CompletableFuture<WatchSubscription> subscription = new CompletableFuture<>();
+    private final CompletableFuture<WatchHandle> subscription = new CompletableFuture<>();
+    private volatile WatchResponseMapper.Source source;
 
     private GrpcWatchStream(
-            ServerCallStreamObserver<EncodedWatchResponse> caller, WatchResponseMapper mapper, WatchParameters query) {
+            ServerCallStreamObserver<EncodedWatchResponse> caller,
+            WatchResponseMapper mapper,
+            WatchResponseMapper.Source source,
+            WatchParameters query) {
         this.caller = caller;
         this.mapper = mapper;
+        this.source = source;
         this.query = query;
     }
 
-    /** Starts a watch. Must be called from the gRPC service method, before it returns. */
+    /**
+     * Starts a watch. Must be called from the gRPC service method, before it returns.
+     *
+     * @param federated true if the headers must name the cluster
+     * @param query converts the request, or throws if it is invalid
+     */
     static void open(
-            WatchRequest request,
             ServerCallStreamObserver<EncodedWatchResponse> caller,
-            WatchOperations watches,
-            WatchResponseMapper mapper) {
+            WatchResponseMapper mapper,
+            boolean federated,
+            Supplier<WatchParameters> query,
+            Starter starter) {
         try {
-            GrpcWatchStream stream = new GrpcWatchStream(caller, mapper, GrpcRequestMapper.watch(request));
+            GrpcWatchStream stream = new GrpcWatchStream(caller, mapper, mapper.local(federated), query.get());
             caller.setOnReadyHandler(stream::wake);
             caller.setOnCancelHandler(stream::cancel);
-            var unused = watches.watch(CallerContext.forStreamStart(), stream.query, stream)
+            var unused = starter.start(CallerContext.forStreamStart(), stream.query, stream)
                     .whenComplete((started, failure) -> {
                         if (started != null) {
                             stream.subscription.complete(started);
@@ -59,7 +77,7 @@ final class GrpcWatchStream implements WatchSink {
 
     /** Cancels the watch, now or as soon as it has started. */
     private void cancel() {
-        var unused = subscription.thenAccept(WatchSubscription::cancel);
+        var unused = subscription.thenAccept(WatchHandle::cancel);
     }
 
     private void wake() {
@@ -79,8 +97,13 @@ final class GrpcWatchStream implements WatchSink {
     }
 
     @Override
+    public void setSource(AuthorizedReadView from, long resumeTag) {
+        source = mapper.federated(from, resumeTag);
+    }
+
+    @Override
     public void send(WatchMessage content) {
-        caller.onNext(mapper.response(content, query));
+        caller.onNext(mapper.response(content, query, source));
     }
 
     @Override

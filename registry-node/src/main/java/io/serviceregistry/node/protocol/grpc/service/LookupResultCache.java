@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * Caches the selected and encoded instances of each lookup until the service changes. Thread-safe.
  *
- * <p>Entries are keyed by service and selection criteria. An entry is valid only if its service consists of the same objects as the service
+ * <p>Entries are keyed by cluster, service and selection criteria. An entry is valid only if its service consists of the same objects as the service
  * in the reader's view ({@link ServiceView#isIdenticalTo}). A change to an instance, a status override or self-preservation creates new
  * objects, but a renewal does not.
  */
@@ -30,7 +30,7 @@ final class LookupResultCache {
     /** Number of cached copies of each instance's encoding: on its own, in the list without lease fields, and in the list with them. */
     private static final int TIMES_ENCODED = 3;
 
-    private record Key(ServiceKey service, InstanceSelectionCriteria choice) {}
+    private record Key(String remoteName, ServiceKey service, InstanceSelectionCriteria choice) {}
 
     private record CacheEntry(ServiceView service, EncodedLookupResult selection, long bytes) {}
 
@@ -47,13 +47,13 @@ final class LookupResultCache {
         this.cache = new BoundedCache<>(maxBytes, (key, entry) -> entry.bytes());
     }
 
-    /** Returns the encoded instances of a service that match the selection criteria in the given view. */
-    EncodedLookupResult of(CatalogView view, ServiceKey service, InstanceSelectionCriteria choice) {
+    /** Returns the encoded instances of a service that match the selection criteria in a view. {@code remoteName} is empty for a local view. */
+    EncodedLookupResult of(String remoteName, CatalogView view, ServiceKey service, InstanceSelectionCriteria choice) {
         return view.service(service)
                 .map(found -> cache.get(
-                                new Key(service, choice),
+                                new Key(remoteName, service, choice),
                                 entry -> entry.service().isIdenticalTo(found),
-                                () -> createEntry(found, choice))
+                                () -> createEntry(remoteName, found, choice))
                         .selection())
                 .orElseGet(() -> new EncodedLookupResult(SelectedInstances.of(view, service, choice), List.of()));
     }
@@ -63,10 +63,11 @@ final class LookupResultCache {
         return cache.size();
     }
 
-    private CacheEntry createEntry(ServiceView service, InstanceSelectionCriteria choice) {
+    private CacheEntry createEntry(String remoteName, ServiceView service, InstanceSelectionCriteria choice) {
         SelectedInstances selection = SelectedInstances.of(service, choice);
-        var encodings =
-                selection.instances().stream().map(instances::withoutLease).toList();
+        var encodings = selection.instances().stream()
+                .map(each -> instances.withoutLease(remoteName, each))
+                .toList();
         long bytes = ENTRY_BYTES + choice.selector().heapBytes();
         for (var instance : encodings) {
             bytes += INSTANCE_BYTES + (long) TIMES_ENCODED * instance.size();

@@ -15,7 +15,10 @@ final class ProtobufInstanceCache {
     /** Maximum size of the cache, enough for about 20,000 typical instances. */
     static final long MAX_BYTES = 16 << 20;
 
-    private final InstanceEncodingCache<InstanceKey, ByteString> cache;
+    private record MirroredKey(String remoteName, InstanceKey key) {}
+
+    /** Keyed by {@link InstanceKey} for local instances, and by {@link MirroredKey} for others. */
+    private final InstanceEncodingCache<Object, ByteString> cache;
 
     ProtobufInstanceCache() {
         this(MAX_BYTES);
@@ -30,10 +33,11 @@ final class ProtobufInstanceCache {
         return cache.size();
     }
 
-    /** Returns the encoding of an instance without its lease fields. */
-    ByteString withoutLease(InstanceView view) {
+    /** Returns the encoding of an instance without its lease fields. {@code remoteName} is empty for a local instance. */
+    ByteString withoutLease(String remoteName, InstanceView view) {
+        InstanceKey key = view.instance().key();
         return cache.get(
-                view.instance().key(),
+                remoteName.isEmpty() ? key : new MirroredKey(remoteName, key),
                 view,
                 changed -> InstanceProtoMapper.withoutLease(changed).toByteString());
     }

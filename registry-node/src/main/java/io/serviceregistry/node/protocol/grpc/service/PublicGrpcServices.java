@@ -27,6 +27,9 @@ public final class PublicGrpcServices {
             Executor backups,
             Executor largeResponses) {
         ResponseHeaderMapper headers = new ResponseHeaderMapper(cluster, consensus, admission::foundingId);
+        ProtobufInstanceCache instances = new ProtobufInstanceCache();
+        LookupResultCache selections = new LookupResultCache(instances);
+        WatchResponseMapper watched = new WatchResponseMapper(headers, instances, operations.watches());
         return List.of(
                 new RegistrationGrpcService(operations.registrations(), admission, headers),
                 new DiscoveryGrpcService(
@@ -34,7 +37,8 @@ public final class PublicGrpcServices {
                         operations.namespaces(),
                         operations.pastChanges(),
                         operations.watches(),
-                        largeResponses,
+                        new LookupResponder(largeResponses, selections, headers::of),
+                        watched,
                         headers),
                 new AdminGrpcService(
                         operations.administration(),
@@ -47,6 +51,10 @@ public final class PublicGrpcServices {
                 new AccessGrpcService(operations.granting(), operations.history(), headers),
                 new LockGrpcService(operations.locks(), headers),
                 new KeyValueGrpcService(operations.keys(), headers),
-                new FederationGrpcService(operations.remotes(), headers));
+                new FederatedReadGrpcService(
+                        new FederationGrpcService(operations.remotes(), headers),
+                        operations.federation(),
+                        new LookupResponder(largeResponses, selections, headers::withCluster),
+                        watched));
     }
 }

@@ -6,6 +6,7 @@ import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.ChangeReason;
 import io.serviceregistry.node.core.catalog.EffectiveStatus;
 import io.serviceregistry.node.core.catalog.InstanceView;
+import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.node.protocol.common.ResponseHeaderMapper;
 import io.serviceregistry.node.watch.WatchEvent;
@@ -14,6 +15,7 @@ import io.serviceregistry.proto.door.v1.EncodedWatchChanges;
 import io.serviceregistry.proto.door.v1.EncodedWatchEvent;
 import io.serviceregistry.proto.door.v1.EncodedWatchResponse;
 import io.serviceregistry.proto.door.v1.EncodedWatchSnapshot;
+import io.serviceregistry.proto.v1.ResponseHeader;
 import io.serviceregistry.proto.v1.ResyncReason;
 import io.serviceregistry.proto.v1.WatchBookmark;
 import io.serviceregistry.proto.v1.WatchEventKind;
@@ -21,6 +23,8 @@ import io.serviceregistry.proto.v1.WatchResync;
 import io.serviceregistry.proto.v1.WatchSynced;
 import io.serviceregistry.proto.v1.WatchedService;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Converts watch output to the messages of the public API. Instance encodings are cached, and shared by all watches and lookups. */
 record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache encoded, WatchOperations watches) {
@@ -31,17 +35,54 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
     private static final Map<ChangeReason, io.serviceregistry.proto.v1.ChangeReason> REASONS = ProtoEnumMapper.toSchema(
             ChangeReason.class, io.serviceregistry.proto.v1.ChangeReason.class, "CHANGE_REASON_");
 
-    EncodedWatchResponse response(WatchMessage content, WatchParameters query) {
+    /**
+     * The catalog that the messages of a watch come from.
+     *
+     * @param remoteName empty for the local catalog
+     * @param bookmarkHeader supplies the header of the catalog's current state
+     * @param syncedHeader returns the header of a snapshot
+     */
+    record Source(
+            String remoteName,
+            Supplier<ResponseHeader> bookmarkHeader,
+            Function<CatalogView, ResponseHeader> syncedHeader) {}
+
+    /** Returns the source of a plain watch of the local catalog. Its headers name the cluster if {@code federated} is true. */
+    Source local(boolean federated) {
+        if (federated) {
+            return new Source(
+                    "", () -> headers.withCluster(watches.now()), view -> headers.withCluster(at(view, watches.now())));
+        }
+        return new Source("", () -> headers.of(watches.now()), view -> {
+            AuthorizedReadView now = watches.now();
+            return now.isAgeUnknown() ? headers.of(at(view, now)) : headers.of(view);
+        });
+    }
+
+    Source federated(AuthorizedReadView from, long resumeTag) {
+        // The stream keeps its source between messages, and must not retain old leases.
+        AuthorizedReadView now = at(from.view().catalogOnly(), from);
+        Function<CatalogView, ResponseHeader> header = view -> headers.withCluster(at(view, now)).toBuilder()
+                .setResumeTag(resumeTag)
+                .build();
+        return new Source(now.origin().remoteName(), () -> header.apply(now.view()), header);
+    }
+
+    private static AuthorizedReadView at(CatalogView view, AuthorizedReadView now) {
+        return new AuthorizedReadView(view, now.ageMillis(), now.permissions(), now.origin());
+    }
+
+    EncodedWatchResponse response(WatchMessage content, WatchParameters query, Source source) {
         EncodedWatchResponse.Builder response = EncodedWatchResponse.newBuilder();
         if (content instanceof WatchMessage.Changes changes) {
-            response.setChanges(changes(changes));
+            response.setChanges(changes(changes, source));
         } else if (content instanceof WatchMessage.Snapshot snapshot) {
-            response.setSnapshot(snapshot(snapshot));
+            response.setSnapshot(snapshot(snapshot, source));
         } else if (content instanceof WatchMessage.Synced synced) {
-            response.setSynced(synced(synced, query));
+            response.setSynced(synced(synced, query, source));
         } else if (content instanceof WatchMessage.Bookmark bookmark) {
             response.setBookmark(WatchBookmark.newBuilder()
-                    .setHeader(headers.of(watches.now()))
+                    .setHeader(source.bookmarkHeader().get())
                     .setRevision(bookmark.revision())
                     .setReconnectSpreadMillis(watches.reconnectSpreadMillis()));
         } else if (content instanceof WatchMessage.Resync resync) {
@@ -50,17 +91,17 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
         return response.build();
     }
 
-    private EncodedWatchChanges changes(WatchMessage.Changes changes) {
+    private EncodedWatchChanges changes(WatchMessage.Changes changes, Source source) {
         EncodedWatchChanges.Builder mapped = EncodedWatchChanges.newBuilder()
                 .setFromRevision(changes.fromRevision())
                 .setToRevision(changes.toRevision())
                 .setCoalesced(changes.coalesced())
                 .setContinues(changes.continues());
-        changes.events().forEach(event -> mapped.addEvents(event(event)));
+        changes.events().forEach(event -> mapped.addEvents(event(event, source)));
         return mapped.build();
     }
 
-    private EncodedWatchEvent event(WatchEvent event) {
+    private EncodedWatchEvent event(WatchEvent event, Source source) {
         EncodedWatchEvent.Builder mapped = EncodedWatchEvent.newBuilder()
                 .setKind(ProtoEnumMapper.of(KINDS, event.kind()))
                 .setRevision(event.revision())
@@ -68,7 +109,7 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
                 .setReason(ProtoEnumMapper.of(REASONS, event.reason()));
         InstanceView instance = event.instance();
         if (instance != null) {
-            mapped.setInstance(encoded.withoutLease(instance));
+            mapped.setInstance(encoded.withoutLease(source.remoteName(), instance));
         }
         EffectiveStatus previous = event.previousStatus();
         if (previous != null) {
@@ -77,28 +118,23 @@ record WatchResponseMapper(ResponseHeaderMapper headers, ProtobufInstanceCache e
         return mapped.build();
     }
 
-    private EncodedWatchSnapshot snapshot(WatchMessage.Snapshot snapshot) {
+    private EncodedWatchSnapshot snapshot(WatchMessage.Snapshot snapshot, Source source) {
         EncodedWatchSnapshot.Builder mapped = EncodedWatchSnapshot.newBuilder();
-        snapshot.instances().forEach(instance -> mapped.addInstances(encoded.withoutLease(instance)));
+        snapshot.instances()
+                .forEach(instance -> mapped.addInstances(encoded.withoutLease(source.remoteName(), instance)));
         return mapped.build();
     }
 
-    private WatchSynced synced(WatchMessage.Synced synced, WatchParameters query) {
-        AuthorizedReadView now = watches.now();
+    private WatchSynced synced(WatchMessage.Synced synced, WatchParameters query, Source source) {
         WatchSynced.Builder mapped = WatchSynced.newBuilder()
-                .setHeader(
-                        now.isAgeUnknown()
-                                ? headers.of(new AuthorizedReadView(synced.view(), now.ageMillis(), now.permissions()))
-                                : headers.of(synced.view()))
+                .setHeader(source.syncedHeader().apply(synced.view()))
                 .setReconnectSpreadMillis(watches.reconnectSpreadMillis());
         WatchOperations.explain(synced.view(), query).forEach((name, selection) -> {
             WatchedService.Builder service = WatchedService.newBuilder()
                     .setService(name)
                     .setHeld(selection.held())
                     .setTotal(selection.total());
-            selection
-                    .emptyReason()
-                    .ifPresent(reason -> service.setEmptyReason(DiscoveryGrpcService.emptyReason(reason)));
+            selection.emptyReason().ifPresent(reason -> service.setEmptyReason(LookupResponder.emptyReason(reason)));
             mapped.addServices(service);
         });
         return mapped.build();

@@ -99,6 +99,7 @@ class LookupResultCacheTest {
             InstanceSelector selector = new InstanceSelector(
                     List.of(new InstanceSelector.Term(InstanceSelector.Subject.METADATA, "k" + i, values, false)));
             cache.of(
+                    "",
                     view(registry).view(),
                     Fixtures.service("a"),
                     new InstanceSelectionCriteria(HealthFilter.ALL, selector, "", 1));
@@ -142,7 +143,7 @@ class LookupResultCacheTest {
         StateMachineDriver registry = StateMachineDriver.started();
         for (int i = 0; i < 50; i++) {
             registry.register("s-" + i + "/i");
-            small.of(view(registry).view(), Fixtures.service("s-" + i), CHOICES.get(0));
+            small.of("", view(registry).view(), Fixtures.service("s-" + i), CHOICES.get(0));
         }
         // Each such service takes more than 1,000 bytes.
         assertThat(small.size()).isBetween(1, 10);
@@ -150,7 +151,7 @@ class LookupResultCacheTest {
         registry.registerMany("large", 20, Fixtures.TTL_MILLIS, 60_000);
         int before = small.size();
         AuthorizedReadView from = view(registry);
-        EncodedLookupResult large = small.of(from.view(), Fixtures.service("large"), CHOICES.get(0));
+        EncodedLookupResult large = small.of("", from.view(), Fixtures.service("large"), CHOICES.get(0));
         assertThat(large.selection().instances()).hasSize(20);
         assertThat(small.size()).as("too large to be kept").isEqualTo(before);
     }
@@ -170,7 +171,7 @@ class LookupResultCacheTest {
         ServiceKey service = Fixtures.service(List.of("a", "b", "none").get(random.nextInt(3)));
         InstanceSelectionCriteria choice = CHOICES.get(random.nextInt(CHOICES.size()));
         SelectedInstances expected = SelectedInstances.of(from.view(), service, choice);
-        EncodedLookupResult selection = cache.of(from.view(), service, choice);
+        EncodedLookupResult selection = cache.of("", from.view(), service, choice);
         assertThat(selection.selection()).isEqualTo(expected);
 
         int size = expected.instances().size();
@@ -189,7 +190,7 @@ class LookupResultCacheTest {
     }
 
     private EncodedLookupResult of(AuthorizedReadView from) {
-        return selections.of(from.view(), Fixtures.service("a"), CHOICES.get(0));
+        return selections.of("", from.view(), Fixtures.service("a"), CHOICES.get(0));
     }
 
     private static InstanceSelectionCriteria choice(HealthFilter filter, String zone, int minInZone) {

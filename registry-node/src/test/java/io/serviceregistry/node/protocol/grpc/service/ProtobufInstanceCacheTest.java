@@ -64,14 +64,14 @@ class ProtobufInstanceCacheTest {
         StatusOverride drain = new StatusOverride(
                 OverrideScope.of(plain.instance().key()), DeclaredInstanceStatus.DRAINING, "", "", 0);
 
-        assertThat(read(encoded.withoutLease(plain)).getHeld()).isFalse();
-        assertThat(read(encoded.withoutLease(new InstanceView(plain.instance(), null, true)))
+        assertThat(read(encoded.withoutLease("", plain)).getHeld()).isFalse();
+        assertThat(read(encoded.withoutLease("", new InstanceView(plain.instance(), null, true)))
                         .getHeld())
                 .isTrue();
-        assertThat(read(encoded.withoutLease(new InstanceView(plain.instance(), drain, false)))
+        assertThat(read(encoded.withoutLease("", new InstanceView(plain.instance(), drain, false)))
                         .hasOverride())
                 .isTrue();
-        assertThat(read(encoded.withoutLease(plain)).hasOverride()).isFalse();
+        assertThat(read(encoded.withoutLease("", plain)).hasOverride()).isFalse();
     }
 
     @Test
@@ -86,11 +86,11 @@ class ProtobufInstanceCacheTest {
         StatusOverride drain = new StatusOverride(
                 OverrideScope.of(lapsed.instance().key()), DeclaredInstanceStatus.DRAINING, "", "", 0);
 
-        assertThat(read(encoded.withoutLease(lapsed)).getHealthy()).isFalse();
-        assertThat(read(encoded.withoutLease(new InstanceView(lapsed.instance(), null, true)))
+        assertThat(read(encoded.withoutLease("", lapsed)).getHealthy()).isFalse();
+        assertThat(read(encoded.withoutLease("", new InstanceView(lapsed.instance(), null, true)))
                         .getHealthy())
                 .isTrue();
-        assertThat(read(encoded.withoutLease(new InstanceView(lapsed.instance(), drain, true)))
+        assertThat(read(encoded.withoutLease("", new InstanceView(lapsed.instance(), drain, true)))
                         .getHealthy())
                 .isFalse();
     }
@@ -102,9 +102,9 @@ class ProtobufInstanceCacheTest {
         registry.register("a/i");
         AuthorizedReadView from = view(registry);
         InstanceView instance = instances(from).get(0);
-        encoded.withoutLease(instance);
+        encoded.withoutLease("", instance);
         int kept = encoded.size();
-        encoded.withoutLease(instance);
+        encoded.withoutLease("", instance);
 
         assertThat(encoded.size()).isEqualTo(kept).isEqualTo(1);
     }
@@ -112,7 +112,7 @@ class ProtobufInstanceCacheTest {
     private static int compare(ProtobufInstanceCache encoded, AuthorizedReadView from) {
         List<InstanceView> instances = instances(from);
         for (InstanceView instance : instances) {
-            assertThat(read(encoded.withoutLease(instance))).isEqualTo(InstanceProtoMapper.withoutLease(instance));
+            assertThat(read(encoded.withoutLease("", instance))).isEqualTo(InstanceProtoMapper.withoutLease(instance));
         }
         return instances.size();
     }

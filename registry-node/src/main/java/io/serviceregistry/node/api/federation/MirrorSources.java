@@ -1,0 +1,120 @@
+package io.serviceregistry.node.api.federation;
+
+import io.serviceregistry.node.api.error.ClusterNotMirroredException;
+import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
+import io.serviceregistry.node.api.request.AdmittedRequest;
+import io.serviceregistry.node.core.federation.RemoteCluster;
+import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.mirror.MirrorView;
+import io.serviceregistry.node.watch.WatchHub;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The catalog sources of this node's mirrors. Each exists as long as its mirror, and retains changes for watches that resume. Thread-safe. */
+final class MirrorSources {
+    /** The properties of a mirror that determine its place in the failover order. */
+    private record Rank(MirrorCatalogSource source, Optional<Boolean> stale) {}
+
+    private final AuthorizedCatalogReader reads;
+    private final WatchHub localHub;
+    private final FederatedWatchIndex watches;
+
+    private volatile List<MirrorCatalogSource> all = List.of();
+    private volatile Map<String, List<MirrorCatalogSource>> byNamespace = Map.of();
+    private List<Rank> ranks = List.of();
+
+    MirrorSources(AuthorizedCatalogReader reads, WatchHub localHub, FederatedWatchIndex watches) {
+        this.reads = reads;
+        this.localHub = localHub;
+        this.watches = watches;
+    }
+
+    List<MirrorCatalogSource> all() {
+        return all;
+    }
+
+    /** Returns the sources of a namespace, in failover order. */
+    List<MirrorCatalogSource> of(String namespace) {
+        return byNamespace.getOrDefault(namespace, List.of());
+    }
+
+    Optional<MirrorCatalogSource> find(String remoteName, String namespace) {
+        for (MirrorCatalogSource source : of(namespace)) {
+            if (source.remoteName().equals(remoteName)) {
+                return Optional.of(source);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the remote that is the home of a namespace, or empty if the namespace is local. */
+    Optional<String> homeOf(String namespace) {
+        return reads.admission().view().federation().homeOf(namespace).map(RemoteCluster::name);
+    }
+
+    /**
+     * Returns the candidates for failover: the local one unless the namespace has another home, and then the mirrors that have content.
+     *
+     * @throws RuntimeException if there is none: the error of the home's mirror, or the error that refers the caller to the home
+     */
+    <T> List<T> candidates(
+            AdmittedRequest ticket, String namespace, T local, Function<MirrorCatalogSource, Optional<T>> content) {
+        List<T> found = new ArrayList<>();
+        Optional<String> home = homeOf(namespace);
+        if (home.isEmpty()) {
+            found.add(local);
+        }
+        of(namespace).forEach(source -> content.apply(source).ifPresent(found::add));
+        if (found.isEmpty()) {
+            MirrorCatalogSource mirror = find(home.orElseThrow(), namespace).orElse(null);
+            if (mirror != null) {
+                throw mirror.unavailable();
+            }
+            ticket.checkingHomes().require(reads.admission().view());
+            throw notMirrored(home.get(), namespace);
+        }
+        return found;
+    }
+
+    /** Returns the error for a mirror that does not exist. */
+    ClusterNotMirroredException notMirrored(String remoteName, String namespace) {
+        return reads.admission().view().federation().find(remoteName).isPresent()
+                ? ClusterNotMirroredException.unknownNamespace(remoteName, namespace)
+                : ClusterNotMirroredException.unknownCluster(remoteName);
+    }
+
+    /** Adds and removes sources to match the current mirrors, and has the watches check their choice if the failover order has changed. */
+    synchronized void update(Supplier<List<MirrorHandle>> mirrors) {
+        Map<ChangeFeed, MirrorCatalogSource> unused = new LinkedHashMap<>();
+        all.forEach(source -> unused.put(source.mirror().feed(), source));
+        List<MirrorCatalogSource> next = new ArrayList<>();
+        for (MirrorHandle mirror : mirrors.get()) {
+            next.add(Objects.requireNonNullElseGet(unused.remove(mirror.feed()), () -> create(mirror)));
+        }
+        all = List.copyOf(next);
+        byNamespace = next.stream()
+                .collect(Collectors.groupingBy(source -> source.mirror().namespace()));
+        unused.values().forEach(MirrorCatalogSource::remove);
+        List<Rank> before = ranks;
+        ranks = next.stream()
+                .map(source -> new Rank(source, source.mirror().current().get().map(MirrorView::stale)))
+                .toList();
+        if (!ranks.equals(before)) {
+            watches.recheckAll();
+        }
+    }
+
+    private MirrorCatalogSource create(MirrorHandle mirror) {
+        MirrorHistory history = new MirrorHistory(mirror, localHub, () -> all.size(), watches);
+        mirror.feed().subscribe(history, Runnable::run).reset();
+        return new MirrorCatalogSource(
+                mirror, history, reads, () -> notMirrored(mirror.remoteName(), mirror.namespace()));
+    }
+}
