@@ -94,7 +94,7 @@ record ChecksummedFormat(String name, long magic, int version) {
         return bytes.flip();
     }
 
-    private static MessageDigest sha256() {
+    static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /**
  * Writes a log export in the format described in export.proto. Call {@link #writeHeader} once, then write the entries, then call {@link #finish}.
- * Commands are copied unchanged, even if this version does not support them. Not thread-safe. Does not close the stream.
+ * Commands are copied even if this version does not support them. Only the tokens of remote clusters are replaced. Not thread-safe. Does not close the stream.
  */
 public final class LogExportWriter {
     /** The version of the export format. */
@@ -39,7 +39,7 @@ public final class LogExportWriter {
                 .build()
                 .writeDelimitedTo(out);
         if (state.isPresent()) {
-            StateImageCodec.write(state.get(), clusterId, out);
+            StateImageCodec.write(ExportedTokens.hashed(state.get()), clusterId, out);
         }
     }
 
@@ -50,7 +50,7 @@ public final class LogExportWriter {
      */
     public void entry(long index, long term, ByteBuffer bytes) throws IOException {
         try {
-            write(ExportedEntry.newBuilder().setEntry(Entry.parseFrom(bytes)), index, term);
+            write(ExportedEntry.newBuilder().setEntry(ExportedTokens.hashed(Entry.parseFrom(bytes))), index, term);
         } catch (InvalidProtocolBufferException e) {
             throw new CorruptLogException("entry " + index + ": " + e.getMessage(), e);
         }

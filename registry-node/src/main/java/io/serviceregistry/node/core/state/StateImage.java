@@ -111,6 +111,28 @@ public record StateImage(
         };
     }
 
+    /** Returns a copy with other remote clusters. Its digest is not updated. */
+    public StateImage withFederation(FederationImage other) {
+        return new StateImage(
+                scalars,
+                services,
+                instances,
+                leases,
+                replacedLeases,
+                overrides,
+                expiries,
+                preserved,
+                clients,
+                requests,
+                comparison,
+                access,
+                history,
+                locks,
+                keys,
+                other,
+                digest);
+    }
+
     public long revision() {
         return scalars.revision();
     }
