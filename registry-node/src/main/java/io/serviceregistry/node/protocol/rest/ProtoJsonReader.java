@@ -23,7 +23,7 @@ final class ProtoJsonReader {
 
     private static JsonNode object(String path, JsonNode json) {
         if (!json.isObject()) {
-            throw FieldValidationException.describing(path, json.toString(), "an object");
+            throw FieldValidationException.describing(path, describe(path, json), "an object");
         }
         return json;
     }
@@ -54,7 +54,7 @@ final class ProtoJsonReader {
             }
         }
         var names = message.getFields().stream().map(FieldDescriptor::getName).toList();
-        throw FieldValidationException.describing(path, value.toString(), "a known field: one of " + names);
+        throw FieldValidationException.describing(path, describe(path, value), "a known field: one of " + names);
     }
 
     private static void set(Message.Builder message, FieldDescriptor field, String path, JsonNode json) {
@@ -62,7 +62,7 @@ final class ProtoJsonReader {
             fillMap(message, field, path, object(path, json));
         } else if (field.isRepeated()) {
             if (!json.isArray()) {
-                throw FieldValidationException.describing(path, json.toString(), "an array");
+                throw FieldValidationException.describing(path, describe(path, json), "an array");
             }
             for (int i = 0; i < json.size(); i++) {
                 message.addRepeatedField(field, value(message, field, path + '[' + i + ']', json.get(i)));
@@ -85,9 +85,16 @@ final class ProtoJsonReader {
                 json.isNumber() || json.isTextual(); // enums and numbers; 64-bit numbers are strings in responses
         };
         if (!validType) {
-            throw FieldValidationException.describing(path, json.toString(), rule(field));
+            throw FieldValidationException.describing(path, describe(path, json), rule(field));
         }
         return FieldValueParser.parse(field, path, json.asText());
+    }
+
+    /** Returns the text of an invalid value, unless it may contain the token of a remote cluster, even under a misspelled name. */
+    private static String describe(String path, JsonNode json) {
+        return path.startsWith("remote") || path.equals("token") || json.findValue("token") != null
+                ? "a value that may be secret"
+                : json.toString();
     }
 
     private static String rule(FieldDescriptor field) {

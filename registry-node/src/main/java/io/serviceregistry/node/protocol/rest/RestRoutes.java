@@ -13,6 +13,7 @@ import io.serviceregistry.node.protocol.http.RequestMetricsDecorator;
 import io.serviceregistry.proto.v1.Access;
 import io.serviceregistry.proto.v1.Admin;
 import io.serviceregistry.proto.v1.Discovery;
+import io.serviceregistry.proto.v1.Federation;
 import io.serviceregistry.proto.v1.Kv;
 import io.serviceregistry.proto.v1.Locks;
 import io.serviceregistry.proto.v1.Registration;
@@ -31,7 +32,8 @@ public final class RestRoutes implements HttpRoutes {
                     Admin.getDescriptor(),
                     Access.getDescriptor(),
                     Locks.getDescriptor(),
-                    Kv.getDescriptor())
+                    Kv.getDescriptor(),
+                    Federation.getDescriptor())
             .flatMap(file -> file.getServices().stream())
             .toList();
 

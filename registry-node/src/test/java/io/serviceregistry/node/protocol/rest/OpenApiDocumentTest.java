@@ -54,7 +54,7 @@ class OpenApiDocumentTest {
         assertThat(methods).contains("KeepAlive").hasSizeGreaterThan(10);
         methods.remove("KeepAlive"); // bidirectional streaming
         methods.remove("Backup"); // a file, not JSON
-        methods.add("PollWatch");
+        methods.addAll(List.of("PollWatch", "PollWatchInCluster", "PollWatchWithFailover"));
         for (String scope : List.of("Service", "Zone")) {
             methods.add("SetOverrideOf" + scope);
             methods.add("ClearOverrideOf" + scope);

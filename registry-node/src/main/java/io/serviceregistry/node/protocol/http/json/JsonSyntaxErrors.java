@@ -82,6 +82,9 @@ final class JsonSyntaxErrors {
         if (first == '"') {
             return "missing comma or colon before a quote";
         }
+        if (before.endsWith("\"token\":")) {
+            return "the token needs double quotes"; // not repeated, because it is a secret
+        }
         int end = offset;
         while (end < text.length() && end - offset < MAX_WORD_LENGTH && isWordChar(text.charAt(end))) {
             end++;
