@@ -20,6 +20,7 @@ import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.RemoteLinkChecker;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
@@ -279,7 +280,8 @@ final class NodeComponents {
                 new RemoteOperations(
                         config.cluster().configuredId(),
                         config.consul().datacenter(),
-                        mirrors,
+                        mirrors::status,
+                        new RemoteLinkChecker(mirrors::check, threads.timer()),
                         reads,
                         submissions,
                         admission),

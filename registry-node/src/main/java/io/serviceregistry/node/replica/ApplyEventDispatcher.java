@@ -2,6 +2,7 @@ package io.serviceregistry.node.replica;
 
 import io.serviceregistry.node.core.change.ChangeSet;
 import io.serviceregistry.node.core.common.ChangeTopic;
+import io.serviceregistry.node.core.federation.FederationChange;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
 import io.serviceregistry.node.feed.TopicWaiters;
@@ -35,6 +36,11 @@ final class ApplyEventDispatcher implements ApplyListener {
     @Override
     public void onChanges(List<ChangeSet> changes) {
         feed.publish(changes);
+        for (ChangeSet each : changes) {
+            if (each.changes().isEmpty() && !each.events(FederationChange.class).isEmpty()) {
+                waiters.wakeAll(); // a long poll must end if its namespace has moved to another cluster
+            }
+        }
     }
 
     @Override

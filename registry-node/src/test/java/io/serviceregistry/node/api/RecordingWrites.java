@@ -32,10 +32,14 @@ public final class RecordingWrites implements CommandSubmitter, LeaseRenewalSubm
     private volatile Consumer<CatalogView> onReplacement = view -> {};
     private final TopicWaiters waiters = new TopicWaiters(Runnable::run);
     private @Nullable RuntimeException failure;
+    private Runnable beforeNextWrite = () -> {};
 
     @Override
     public synchronized CompletableFuture<CommandResult> submit(
             WritePriority lane, LoggedCommand command, Duration timeout) {
+        Runnable overtaking = beforeNextWrite;
+        beforeNextWrite = () -> {};
+        overtaking.run();
         submitted.add(new Submitted(lane, command, timeout));
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
@@ -56,6 +60,11 @@ public final class RecordingWrites implements CommandSubmitter, LeaseRenewalSubm
                 WritePriority.RENEWAL,
                 LoggedCommand.internal(new RenewLeases(leaseIds, rightsBefore)),
                 Duration.ofSeconds(1));
+    }
+
+    /** Runs a task once, after the next write has been admitted and before it is applied. */
+    public synchronized void beforeNextWrite(Runnable task) {
+        beforeNextWrite = task;
     }
 
     /** Makes all further writes fail with the given exception. */

@@ -28,6 +28,7 @@ import io.serviceregistry.node.core.lock.LockSession;
 import io.serviceregistry.node.core.lock.SessionName;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -51,12 +52,25 @@ public final class StateInvariants {
         invariants.checkOverrides();
         invariants.checkSelfPreservation();
         invariants.checkRequests();
+        invariants.checkHomes();
         invariants.checkConsistencyStatus();
         assertThat(image.scalars().startedTerm())
                 .isLessThanOrEqualTo(image.scalars().term());
         assertThat(new RegistryState(image).image())
                 .as("the same state after a restart")
                 .isEqualTo(image);
+    }
+
+    private void checkHomes() {
+        List<String> homes = image.federation().remotes().stream()
+                .flatMap(remote -> remote.homeNamespaces().stream())
+                .toList();
+        assertThat(homes).doesNotHaveDuplicates();
+        assertThat(image.services().keySet()).noneMatch(service -> homes.contains(service.namespace()));
+        assertThat(image.overrides().keySet()).noneMatch(scope -> homes.contains(scope.namespace()));
+        assertThat(image.keys().entries().keySet()).noneMatch(key -> homes.contains(key.namespace()));
+        assertThat(image.locks().sessions().values())
+                .noneMatch(session -> homes.contains(session.spec().name().namespace()));
     }
 
     private void checkServices() {

@@ -25,14 +25,15 @@ import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.mirror.MirrorReport;
-import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.replication.WritePriority;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** API operations that list and change the links to remote clusters. They fail like those of {@link RegistrationOperations}. Thread-safe and non-blocking. */
@@ -49,7 +50,8 @@ public final class RemoteOperations {
     public record Listing(AuthorizedReadView from, List<Link> links, boolean withAddresses, boolean withDetails) {}
 
     private final Map<String, String> localNames;
-    private final MirrorSet mirrors;
+    private final Supplier<List<MirrorReport>> mirrorStatus;
+    private final RemoteLinkChecker checker;
     private final AuthorizedCatalogReader reads;
     private final ApiCommandSubmitter submissions;
 
@@ -57,12 +59,14 @@ public final class RemoteOperations {
     public RemoteOperations(
             String clusterId,
             String datacenter,
-            MirrorSet mirrors,
+            Supplier<List<MirrorReport>> mirrorStatus,
+            RemoteLinkChecker checker,
             ConsistentViewProvider consistency,
             ApiCommandSubmitter submissions,
             AdmissionControl admission) {
         this.localNames = new TreeMap<>(Map.of("cluster.id", clusterId, "consul.datacenter", datacenter));
-        this.mirrors = mirrors;
+        this.mirrorStatus = mirrorStatus;
+        this.checker = checker;
         this.reads = new AuthorizedCatalogReader(consistency, admission);
         this.submissions = submissions;
     }
@@ -71,11 +75,17 @@ public final class RemoteOperations {
     public CompletableFuture<CommandPosition> set(
             ApiCaller caller, @Nullable RequestId request, RemoteCluster remote, boolean skipCheck) {
         SetRemote command = RemoteValidator.command(remote, localNames);
+        // The check and the write share the timeout, so that the caller learns the cause of a failure before its
+        // deadline.
+        Duration checkTimeout =
+                skipCheck ? Duration.ZERO : caller.timeout().multipliedBy(3).dividedBy(4);
         return submit(
-                caller,
+                new ApiCaller(caller.address(), caller.timeout().minus(checkTimeout), caller.credentials()),
                 request,
                 command,
-                skipCheck ? reads.admission()::authorizeInAdvance : ticket -> check(ticket, request, command),
+                skipCheck
+                        ? reads.admission()::authorizeInAdvance
+                        : ticket -> check(ticket, request, command, checkTimeout),
                 rejected -> switch (rejected.reason()) {
                     case INVALID_FIELD -> tokenRequired();
                     case NAMESPACE_IN_USE -> namespaceInUse(command.remote(), (int) rejected.detail());
@@ -109,7 +119,7 @@ public final class RemoteOperations {
             Predicate<String> visible = namespace -> admin
                     || permissions.allows(
                             RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace)));
-            List<MirrorReport> reports = mirrors.status();
+            List<MirrorReport> reports = mirrorStatus.get();
             List<Link> links = from.view().federation().remotes().stream()
                     .map(remote -> link(remote, reports, visible))
                     .filter(link -> !link.remote().namespaces().isEmpty()
@@ -143,7 +153,8 @@ public final class RemoteOperations {
      * Authorizes a request, and then reads from the remote. The view is linearizable, so that it has the current token, and the outcome of
      * any earlier attempt. Such a retry is not checked again: a failure would report an applied change as not applied.
      */
-    private CompletableFuture<?> check(AdmittedRequest ticket, @Nullable RequestId request, SetRemote command) {
+    private CompletableFuture<?> check(
+            AdmittedRequest ticket, @Nullable RequestId request, SetRemote command, Duration timeout) {
         return reads.admission()
                 .confirmedView(ticket, ticket.caller().timeout())
                 .thenCompose(view -> {
@@ -153,7 +164,7 @@ public final class RemoteOperations {
                     }
                     RemoteCluster remote =
                             command.resolve(view.federation()).orElseThrow(RemoteOperations::tokenRequired);
-                    return mirrors.check(remote).thenAccept(failure -> {
+                    return checker.check(remote, timeout).thenAccept(failure -> {
                         if (failure.isPresent()
                                 && !ApiCommandSubmitter.isCompleted(
                                         request, reads.admission().view())) {

@@ -28,6 +28,7 @@ import io.serviceregistry.node.api.operation.LockOperations;
 import io.serviceregistry.node.api.operation.NamespaceLister;
 import io.serviceregistry.node.api.operation.RecentChangesReader;
 import io.serviceregistry.node.api.operation.RegistrationOperations;
+import io.serviceregistry.node.api.operation.RemoteLinkChecker;
 import io.serviceregistry.node.api.operation.RemoteOperations;
 import io.serviceregistry.node.api.operation.ServiceHistoryReader;
 import io.serviceregistry.node.api.operation.StatusOverrideLister;
@@ -48,8 +49,11 @@ import io.serviceregistry.node.config.value.HostPort;
 import io.serviceregistry.node.core.cluster.RaiseFeatureLevel;
 import io.serviceregistry.node.core.command.Command;
 import io.serviceregistry.node.core.common.FeatureLevel;
+import io.serviceregistry.node.core.federation.RemoteCluster;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.mirror.LinkFailure;
+import io.serviceregistry.node.mirror.MirrorReport;
 import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
 import io.serviceregistry.node.net.listener.ListenerSettings;
@@ -79,6 +83,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -90,6 +95,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -130,6 +136,10 @@ public final class GrpcApiFixture implements AutoCloseable {
     public final Queue<Admission> admissions = new ConcurrentLinkedQueue<>();
 
     public final AdmissionControl admission;
+    volatile List<MirrorReport> mirrorReports = List.of();
+    volatile Function<RemoteCluster, CompletableFuture<Optional<LinkFailure>>> linkCheck =
+            remote -> CompletableFuture.completedFuture(Optional.empty());
+
     public final ManualClock clock = new ManualClock();
     public final ResponseMemoryPool responseMemory = ResponseMemoryFixtures.of(RESPONSE_MEMORY_BYTES, clock);
     public final WatchHub hub = new WatchHub(
@@ -207,7 +217,14 @@ public final class GrpcApiFixture implements AutoCloseable {
                 new ServiceHistoryReader("local", reads, admission),
                 new LockOperations("local", submissions, blockingReads),
                 new KeyValueOperations("local", kvEnabled, submissions, blockingReads),
-                new RemoteOperations("local", "dc1", mirrors, reads, submissions, admission),
+                new RemoteOperations(
+                        "local",
+                        "dc1",
+                        () -> mirrorReports,
+                        new RemoteLinkChecker(remote -> linkCheck.apply(remote), timer),
+                        reads,
+                        submissions,
+                        admission),
                 new FederationOperations(
                         "local",
                         "local",

@@ -20,6 +20,7 @@ import io.serviceregistry.node.protocol.grpc.InvalidRequestCases.Row;
 import io.serviceregistry.proto.v1.AccessServiceGrpc;
 import io.serviceregistry.proto.v1.AdminServiceGrpc;
 import io.serviceregistry.proto.v1.DiscoveryServiceGrpc;
+import io.serviceregistry.proto.v1.FederationServiceGrpc;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
 import io.serviceregistry.proto.v1.RegistrationServiceGrpc;
@@ -51,7 +52,13 @@ class GrpcRequestValidationTest {
             AdminServiceGrpc.getServiceDescriptor(),
             AccessServiceGrpc.getServiceDescriptor(),
             LockServiceGrpc.getServiceDescriptor(),
-            KeyValueServiceGrpc.getServiceDescriptor());
+            KeyValueServiceGrpc.getServiceDescriptor(),
+            // The other methods share their requests with DiscoveryService.
+            new ServiceDescriptor(
+                    FederationServiceGrpc.SERVICE_NAME,
+                    FederationServiceGrpc.getListRemotesMethod(),
+                    FederationServiceGrpc.getSetRemoteMethod(),
+                    FederationServiceGrpc.getRemoveRemoteMethod()));
     private static final Map<String, MethodDescriptor<Message, Message>> METHODS = methods();
     private static final Set<String> WRITES = Set.of(
             "RegisterRequest",
@@ -70,6 +77,8 @@ class GrpcRequestValidationTest {
             "SetGrantRequest",
             "RevokeGrantRequest",
             "SetAccessModeRequest",
+            "SetRemoteRequest",
+            "RemoveRemoteRequest",
             "OpenSessionRequest",
             "CloseSessionRequest",
             "AcquireLockRequest",
@@ -100,6 +109,7 @@ class GrpcRequestValidationTest {
         });
         rows.addAll(InvalidRequestCases.within("RegisterRequest", "instance.key", InvalidRequestCases.KEY_ROWS));
         rows.addAll(InvalidLockAndKeyCases.rows());
+        rows.addAll(InvalidRemoteCases.ROWS);
         rows.addAll(InvalidRequestCases.ofProbesIn("RegisterRequest", "instance"));
         rows.addAll(InvalidRequestCases.ofProbesIn("UpdateRequest", "checks"));
         return rows;
@@ -161,6 +171,7 @@ class GrpcRequestValidationTest {
                 .collect(Collectors.toCollection(TreeSet::new));
         covered.addAll(InvalidRequestCases.UNCONSTRAINED);
         covered.addAll(InvalidLockAndKeyCases.UNCONSTRAINED);
+        covered.addAll(InvalidRemoteCases.UNCONSTRAINED);
         Set<String> fields = new TreeSet<>();
         METHODS.forEach(
                 (request, method) -> addFields(request, prototype(method).getDescriptorForType(), fields));

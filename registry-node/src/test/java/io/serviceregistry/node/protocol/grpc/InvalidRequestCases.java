@@ -98,6 +98,11 @@ final class InvalidRequestCases {
             Map.entry("DeleteKeyRequest", "request_id { client_id: 'c' sequence: 1 } key: 'a'"),
             Map.entry("TransactRequest", "request_id { client_id: 'c' sequence: 1 } writes { key: 'a' }"),
             Map.entry("ListMissingRightsRequest", ""),
+            Map.entry("ListRemotesRequest", ""),
+            Map.entry(
+                    "SetRemoteRequest",
+                    "request_id { client_id: 'c' sequence: 1 } remote { name: 'west' addresses: 'h:1' namespaces: 'a' }"),
+            Map.entry("RemoveRemoteRequest", "request_id { client_id: 'c' sequence: 1 } name: 'north'"),
             Map.entry("ListHistoryRequest", "service: 'payments'"),
             Map.entry("ReleaseHoldRequest", "request_id { client_id: 'c' sequence: 1 } service: 'payments'"));
 
