@@ -1,20 +1,13 @@
 package io.serviceregistry.cli.cluster;
 
-import io.serviceregistry.client.AccessRefusedException;
-import io.serviceregistry.client.Member;
 import io.serviceregistry.client.MissingRight;
 import io.serviceregistry.client.MissingRights;
 import io.serviceregistry.client.RegistryClient;
-import io.serviceregistry.client.RegistryException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * The callers that lack a permission, aggregated over all cluster members.
@@ -25,57 +18,11 @@ import java.util.concurrent.CompletionException;
  */
 public record MissingPermissionsReport(
         List<MissingRights> responses, Map<String, String> failedNodes, Duration within) {
-    /**
-     * Queries all members. Tries {@code addresses} first, because advertised addresses may be unreachable, as from outside a container
-     * network.
-     *
-     * @throws RegistryException if no node responds
-     */
+    /** Queries all members, as {@link MemberResponses#gather} does. */
     public static MissingPermissionsReport gather(RegistryClient client, List<String> addresses, Duration within) {
-        List<Member> members = client.listMembers().members();
-        Map<String, MissingRights> byNode = new TreeMap<>();
-        Map<String, RegistryException> failures = new LinkedHashMap<>();
-        queryAll(client, addresses, byNode, failures);
-        List<String> advertised = members.stream()
-                .filter(member -> !byNode.containsKey(member.nodeId()))
-                .map(Member::grpcAddress)
-                .filter(address -> !addresses.contains(address))
-                .toList();
-        queryAll(client, advertised, byNode, failures);
-        Map<String, String> failedNodes = new TreeMap<>();
-        for (Member member : members) {
-            if (!byNode.containsKey(member.nodeId())) {
-                RegistryException failure = failures.get(member.grpcAddress());
-                failedNodes.put(
-                        member.nodeId(),
-                        failure == null ? "another node has its address" : String.valueOf(failure.getMessage()));
-            }
-        }
-        if (byNode.isEmpty()) {
-            throw Collections.max(failures.values(), Comparator.comparing(AccessRefusedException.class::isInstance));
-        }
-        return new MissingPermissionsReport(List.copyOf(byNode.values()), failedNodes, within);
-    }
-
-    /** Calls the nodes concurrently, so that the timeouts of unresponsive nodes do not add up. */
-    private static void queryAll(
-            RegistryClient client,
-            List<String> addresses,
-            Map<String, MissingRights> byNode,
-            Map<String, RegistryException> failures) {
-        Map<String, CompletableFuture<MissingRights>> calls = new LinkedHashMap<>();
-        addresses.forEach(address -> calls.put(address, client.async().listMissingRights(address)));
-        calls.forEach((address, call) -> {
-            try {
-                MissingRights response = call.join();
-                byNode.put(response.header().nodeId(), response);
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof RegistryException failure)) {
-                    throw e;
-                }
-                failures.put(address, failure);
-            }
-        });
+        MemberResponses<MissingRights> all =
+                MemberResponses.gather(client, addresses, client.async()::listMissingRights, MissingRights::header);
+        return new MissingPermissionsReport(List.copyOf(all.byNode().values()), all.failedNodes(), within);
     }
 
     /** Returns the missing permissions seen within the time window, most recent first. */

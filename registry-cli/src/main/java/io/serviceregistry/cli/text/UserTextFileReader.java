@@ -21,10 +21,14 @@ public final class UserTextFileReader {
      * @throws IOException if the file is unreadable, too large, or in another encoding, in which case the message names the line
      */
     public static String read(Path file) throws IOException {
-        ByteBuffer bytes;
         try (InputStream in = Files.newInputStream(file)) {
-            bytes = ByteBuffer.wrap(in.readNBytes(MAX_BYTES + 1));
+            return read(in);
         }
+    }
+
+    /** Like {@link #read(Path)}, for the rest of a stream. */
+    public static String read(InputStream in) throws IOException {
+        ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(MAX_BYTES + 1));
         if (bytes.limit() > MAX_BYTES) {
             throw new IOException("too large (expected: at most " + (MAX_BYTES >> 20) + " MiB)");
         }

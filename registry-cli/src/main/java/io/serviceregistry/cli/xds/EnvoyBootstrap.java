@@ -5,6 +5,7 @@ import static io.serviceregistry.cli.xds.XdsBootstrapSettings.pathOf;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.text.GrpcAddress;
 import io.serviceregistry.client.ClientTls;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,7 +25,7 @@ public final class EnvoyBootstrap {
 
     /** Creates a bootstrap file whose listener is on 127.0.0.1. */
     public EnvoyBootstrap(XdsBootstrapSettings settings, int listenerPort) {
-        if (listenerPort < 1 || listenerPort > XdsServerAddress.MAX_PORT) {
+        if (listenerPort < 1 || listenerPort > GrpcAddress.MAX_PORT) {
             throw new IllegalArgumentException("port: " + listenerPort + " (expected: 1..65535)");
         }
         this.settings = settings;
@@ -91,7 +92,7 @@ public final class EnvoyBootstrap {
                 .putArray("endpoints")
                 .addObject()
                 .putArray("lb_endpoints");
-        for (XdsServerAddress server : settings.servers()) {
+        for (GrpcAddress server : settings.servers()) {
             putAddress(
                     endpoints.addObject().putObject("endpoint"), server.host().text(), server.port());
         }
@@ -116,7 +117,7 @@ public final class EnvoyBootstrap {
                         "ca: system (expected for Envoy: a PEM file, such as /etc/ssl/certs/ca-certificates.crt)"));
         ObjectNode upstream =
                 putExtension(socket, "envoy.transport_sockets.tls", "transport_sockets.tls.v3.UpstreamTlsContext");
-        List<XdsServerAddress> servers = settings.servers();
+        List<GrpcAddress> servers = settings.servers();
         if (servers.size() == 1 && !servers.get(0).host().isIp()) {
             upstream.put("sni", servers.get(0).certificateName());
         }
@@ -128,7 +129,7 @@ public final class EnvoyBootstrap {
         // Envoy checks no host name by default, and would accept any certificate of the CA, such as that of another
         // client.
         ArrayNode names = validation.putArray("match_typed_subject_alt_names");
-        for (XdsServerAddress server : servers) {
+        for (GrpcAddress server : servers) {
             names.addObject()
                     .put("san_type", server.host().isIp() ? "IP_ADDRESS" : "DNS")
                     .putObject("matcher")

@@ -5,6 +5,7 @@ import static io.serviceregistry.cli.xds.XdsBootstrapSettings.pathOf;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.text.GrpcAddress;
 import io.serviceregistry.client.ClientTls;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,10 +71,10 @@ public final class GrpcBootstrap {
     }
 
     private List<String> serverUris() {
-        List<XdsServerAddress> servers = settings.servers();
+        List<GrpcAddress> servers = settings.servers();
         return findListScheme()
                 .map(scheme -> List.of(
-                        servers.stream().map(XdsServerAddress::toString).collect(Collectors.joining(",", scheme, ""))))
+                        servers.stream().map(GrpcAddress::toString).collect(Collectors.joining(",", scheme, ""))))
                 .orElseGet(() -> servers.stream().map(GrpcBootstrap::uriOf).toList());
     }
 
@@ -82,19 +83,19 @@ public final class GrpcBootstrap {
      * in the node's certificate.
      */
     private Optional<String> findListScheme() {
-        List<XdsServerAddress> servers = settings.servers();
+        List<GrpcAddress> servers = settings.servers();
         boolean resolvesLists = client == XdsClientType.NODE || client == XdsClientType.PYTHON;
         if (!resolvesLists || settings.tls() != null || servers.size() == 1) {
             return Optional.empty();
         }
-        if (servers.stream().allMatch(XdsServerAddress::isIpv4)) {
+        if (servers.stream().allMatch(GrpcAddress::isIpv4)) {
             return Optional.of("ipv4:");
         }
-        return servers.stream().allMatch(XdsServerAddress::isIpv6) ? Optional.of("ipv6:") : Optional.empty();
+        return servers.stream().allMatch(GrpcAddress::isIpv6) ? Optional.of("ipv6:") : Optional.empty();
     }
 
     /** Names the scheme of a host name, because a host such as {@code unix} or {@code xds} would otherwise be parsed as one. */
-    private static String uriOf(XdsServerAddress server) {
+    private static String uriOf(GrpcAddress server) {
         return server.host().isIp() ? server.toString() : "dns:///" + server;
     }
 

@@ -1,6 +1,7 @@
 package io.serviceregistry.cli.xds;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.text.GrpcAddress;
 import io.serviceregistry.client.ClientTls;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param namespace the namespace of names that specify none
  */
 public record XdsBootstrapSettings(
-        List<XdsServerAddress> servers,
+        List<GrpcAddress> servers,
         @Nullable ClientTls tls,
         @Nullable String token,
         String clientId,
@@ -36,7 +37,7 @@ public record XdsBootstrapSettings(
                     "namespace: '" + namespace + "' (expected: 1 to 255 of A-Z a-z 0-9 . _ -)");
         }
         // The Java client library enforces the same rule.
-        if (token != null && tls == null && !servers.stream().allMatch(XdsServerAddress::isLoopback)) {
+        if (token != null && tls == null && !servers.stream().allMatch(GrpcAddress::isLoopback)) {
             throw new IllegalArgumentException("a token requires TLS, except to localhost: set --ca, or, for a client"
                     + " without TLS, pass the address of a local TLS tunnel");
         }

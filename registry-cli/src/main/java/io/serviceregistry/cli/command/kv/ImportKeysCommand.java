@@ -1,5 +1,6 @@
 package io.serviceregistry.cli.command.kv;
 
+import io.serviceregistry.cli.command.common.InputFile;
 import io.serviceregistry.cli.output.ProgressLine;
 import io.serviceregistry.cli.time.PollingDeadline;
 import io.serviceregistry.client.ErrorReason;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.CommandGroup;
+import io.serviceregistry.cli.command.common.InputFile;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.outcome.CliErrorReport;
 import io.serviceregistry.cli.outcome.CliException;

@@ -11,12 +11,12 @@ import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.text.GrpcAddress;
 import io.serviceregistry.cli.text.UserTextFileReader;
 import io.serviceregistry.cli.xds.EnvoyBootstrap;
 import io.serviceregistry.cli.xds.GrpcBootstrap;
 import io.serviceregistry.cli.xds.XdsBootstrapSettings;
 import io.serviceregistry.cli.xds.XdsClientType;
-import io.serviceregistry.cli.xds.XdsServerAddress;
 import io.serviceregistry.internal.TokenExtractor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +79,7 @@ public final class XdsBootstrapCommand extends CliCommand {
     protected void execute() {
         CliCredentials credentials = session.credentialsResolver().forAnotherProgram();
         XdsBootstrapSettings settings = new XdsBootstrapSettings(
-                session.allAddresses().stream().map(XdsServerAddress::parse).toList(),
+                session.allAddresses().stream().map(GrpcAddress::parse).toList(),
                 credentials.tls(),
                 readToken(credentials),
                 Objects.requireNonNullElse(id, client.toString()),

@@ -1,4 +1,4 @@
-package io.serviceregistry.cli.command.kv;
+package io.serviceregistry.cli.command.common;
 
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
@@ -10,16 +10,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /** Reads a file that the command line names, where {@code -} means standard input. */
-final class InputFile {
+public final class InputFile {
     /** Reads the content of a stream. */
-    interface Reader<T> {
+    public interface Reader<T> {
         T read(InputStream in) throws IOException;
     }
 
     private InputFile() {}
 
     /** Returns the result of the reader, or fails with a usage error if the file cannot be read. */
-    static <T> T read(String name, Reader<T> reader) {
+    public static <T> T read(String name, Reader<T> reader) {
         try (InputStream in = name.equals("-") ? System.in : Files.newInputStream(Path.of(name))) {
             return reader.read(in);
         } catch (IOException e) {
