@@ -51,6 +51,10 @@ final class HelpExamples {
         members add n4 --grpc n4:7401 --peer n4:7701 --raft n4:7601
         members remove n4
         members replace n2
+        federation invite east --namespace shop --out west.invitation
+        federation connect west --invitation west.invitation
+        federation disconnect west
+        federation status
         backup save registry.backup
         backup verify registry.backup
         backup inspect registry.backup

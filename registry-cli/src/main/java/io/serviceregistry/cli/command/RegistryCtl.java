@@ -37,6 +37,11 @@ import io.serviceregistry.cli.command.common.CommandGroup;
 import io.serviceregistry.cli.command.common.GlobalOptions;
 import io.serviceregistry.cli.command.common.ProcessContext;
 import io.serviceregistry.cli.command.common.UsageErrors;
+import io.serviceregistry.cli.command.federation.FederationCliCommand;
+import io.serviceregistry.cli.command.federation.FederationConnectCommand;
+import io.serviceregistry.cli.command.federation.FederationDisconnectCommand;
+import io.serviceregistry.cli.command.federation.FederationInviteCommand;
+import io.serviceregistry.cli.command.federation.FederationStatusCommand;
 import io.serviceregistry.cli.command.kubernetes.KubernetesCliCommand;
 import io.serviceregistry.cli.command.kv.ImportKeysCommand;
 import io.serviceregistry.cli.command.kv.KeyValueCliCommand;
@@ -165,6 +170,12 @@ public final class RegistryCtl extends CommandGroup {
                         new MembersCliCommand.Add(),
                         new MembersCliCommand.Replace(),
                         new MembersCliCommand.Remove()),
+                new LazySubcommand(
+                        new FederationCliCommand(),
+                        new FederationInviteCommand(),
+                        new FederationConnectCommand(),
+                        new FederationDisconnectCommand(),
+                        new FederationStatusCommand()),
                 new LazySubcommand(
                         new BackupCliCommand(),
                         new BackupCliCommand.Save(),

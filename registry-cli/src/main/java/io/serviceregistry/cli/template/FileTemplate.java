@@ -6,6 +6,7 @@ import com.samskivert.mustache.MustacheException;
 import com.samskivert.mustache.Template;
 import io.serviceregistry.cli.outcome.CliException;
 import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ViewQuery;
 import java.util.ArrayDeque;
@@ -29,9 +30,13 @@ import org.jspecify.annotations.Nullable;
  * gains its first instance or loses its last.
  */
 public final class FileTemplate {
-    private static final Pattern SERVICE = Pattern.compile("service\\s+(?:([^\\s/]+)/)?([^\\s/]+)(?:\\s+(.+))?");
-    private static final Pattern SERVICES = Pattern.compile("services(?:\\s+([^\\s/]+)/)?(?:\\s+(.+))?");
-    private static final Pattern SERVICE_TAG = Pattern.compile("\\{\\{([#^/])\\s*(services?(?:\\s[^}]*)?)}}");
+    private static final Pattern SERVICE =
+            Pattern.compile("service\\s+(?:([^\\s/~]+)/)?([^\\s/~]+)(?:\\s*(~\\S*))?(?:\\s+(.+))?");
+    private static final Pattern SERVICES =
+            Pattern.compile("services(?:\\s+([^\\s/~]+)/)?(?:\\s*(~\\S*))?(?:\\s+(.+))?");
+    private static final Pattern CLUSTER_OPTION =
+            Pattern.compile("~(?:cluster=([^~]+)|failover(?:=([1-9][0-9]{0,4}))?)");
+    private static final Pattern SERVICE_TAG = Pattern.compile("\\{\\{([#^/])\\s*(services?(?:[\\s~][^}]*)?)}}");
     private static final Set<String> BUILT_IN_NAMES = Set.of(".", "this", "-first", "-last", "-index");
 
     private static final Mustache.Compiler COMPILER = Mustache.compiler()
@@ -77,7 +82,8 @@ public final class FileTemplate {
         List.of(
                         TemplateSectionInstances.ofHealthy(List.of()),
                         TemplateSectionInstances.ofHealthy(List.of(sample)),
-                        new TemplateSectionInstances(List.of(sample.key()), List.of()))
+                        new TemplateSectionInstances(List.of(sample.key()), List.of(), "", false),
+                        new TemplateSectionInstances(List.of(sample.key()), List.of(sample), "sample", true))
                 .forEach(trial -> render(query -> trial, warning -> {}));
     }
 
@@ -93,8 +99,8 @@ public final class FileTemplate {
             services.put(
                     section,
                     query.service().isEmpty()
-                            ? ServiceTemplateVariables.of(selection.registered(), selection.healthy(), names, warnings)
-                            : InstanceTemplateVariables.of(selection.healthy(), names, warnings));
+                            ? ServiceTemplateVariables.of(selection, names, warnings)
+                            : InstanceTemplateVariables.of(selection.healthy(), selection.origin(), names, warnings));
         });
         try {
             return template.execute(services);
@@ -115,7 +121,7 @@ public final class FileTemplate {
                 return "$0";
             }
             String opening = open.poll();
-            return opening != null && tag.group(2).strip().equals(opening.split("\\s", 2)[0])
+            return opening != null && tag.group(2).strip().equals(opening.split("[\\s~]", 2)[0])
                     ? Matcher.quoteReplacement("{{/" + opening + "}}")
                     : "$0";
         });
@@ -151,9 +157,9 @@ public final class FileTemplate {
             Matcher service = SERVICE.matcher(name);
             Matcher all = SERVICES.matcher(name);
             if (all.matches()) {
-                sections.put(name, query(all.group(1), "", all.group(2)));
+                sections.put(name, query(all.group(1), "", all.group(2), all.group(3)));
             } else if (service.matches()) {
-                sections.put(name, query(service.group(1), service.group(2), service.group(3)));
+                sections.put(name, query(service.group(1), service.group(2), service.group(3), service.group(4)));
             } else if (!name.equals(ServiceTemplateVariables.INSTANCES)) {
                 recordName(name);
             }
@@ -180,10 +186,27 @@ public final class FileTemplate {
             return visitInclude(name);
         }
 
-        private ViewQuery query(@Nullable String ownNamespace, String service, @Nullable String selector) {
+        private ViewQuery query(
+                @Nullable String ownNamespace, String service, @Nullable String option, @Nullable String selector) {
             return ViewQuery.of(service)
                     .inNamespace(Objects.requireNonNullElse(ownNamespace, namespace))
-                    .withSelector(Objects.requireNonNullElse(selector, ""));
+                    .withSelector(Objects.requireNonNullElse(selector, ""))
+                    .withCluster(option == null ? ClusterChoice.DEFAULT : cluster(option, service));
+        }
+
+        private ClusterChoice cluster(String option, String service) {
+            Matcher parts = CLUSTER_OPTION.matcher(option);
+            if (!parts.matches()) {
+                throw invalid("'" + option + "' (expected: one of ~cluster=NAME, ~failover and ~failover=N)");
+            }
+            if (parts.group(1) != null) {
+                return ClusterChoice.named(parts.group(1));
+            }
+            if (service.isEmpty()) {
+                throw invalid("'services " + option + "' (expected: 'service NAME" + option
+                        + "', because failover applies to one service)");
+            }
+            return ClusterChoice.failover(Integer.parseInt(Objects.requireNonNullElse(parts.group(2), "1")));
         }
 
         private void recordName(String name) {

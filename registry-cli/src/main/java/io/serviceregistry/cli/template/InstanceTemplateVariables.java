@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InstanceTemplateVariables {
     static final String NAMES =
-            "name, namespace, id, address, host, port, scheme, ip, weight, weight256, zone, tags, tag.NAME, meta.KEY, endpoint.NAME";
+            "name, namespace, cluster, stale, id, address, host, port, scheme, ip, weight, weight256, zone, tags, tag.NAME, meta.KEY, endpoint.NAME";
 
     /** The placeholder for an unsafe character and for an empty value. An empty value would shift the following tokens of a line. */
     static final String PLACEHOLDER = "_";
@@ -42,11 +42,12 @@ final class InstanceTemplateVariables {
     /**
      * Returns the template variables of each instance that has a usable address.
      *
+     * @param origin the variables that describe the cluster of the instances
      * @param names the variable names that the template uses
      * @param warnings receives a line for each address that is skipped
      */
     static List<Map<String, @Nullable Object>> of(
-            List<InstanceSpec> instances, Set<String> names, Consumer<String> warnings) {
+            List<InstanceSpec> instances, Map<String, Object> origin, Set<String> names, Consumer<String> warnings) {
         Map<InstanceSpec, Map<String, Object>> addresses = new LinkedHashMap<>();
         instances.forEach(spec -> address(spec, warnings).ifPresent(address -> addresses.put(spec, address)));
         int maxWeight =
@@ -56,6 +57,7 @@ final class InstanceTemplateVariables {
             Map<String, @Nullable Object> values = new HashMap<>();
             names.forEach(name -> values.put(name, value(spec, name, maxWeight, warnings)));
             address.forEach(values::put);
+            origin.forEach(values::put);
             all.add(values);
         });
         return all;

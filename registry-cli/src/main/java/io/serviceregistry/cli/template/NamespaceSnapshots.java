@@ -51,7 +51,8 @@ final class NamespaceSnapshots {
             List<Instance> all = new ArrayList<>(current.all());
             retained.values().forEach(each -> all.add(each.instance()));
             all.sort(Comparator.comparing(Instance::key));
-            snapshot = ServiceSnapshot.registry(current.revision(), all, EmptyReason.NO_SUCH_SERVICE);
+            snapshot = ServiceSnapshot.registry(current.revision(), all, EmptyReason.NO_SUCH_SERVICE)
+                    .withCluster(current.cluster());
         }
         return snapshot;
     }

@@ -24,9 +24,9 @@ final class ServiceTemplateVariables {
      * rejects duplicate upstreams. The name that needs the least change wins, so that registering Orders cannot displace orders.
      */
     static List<Map<String, Object>> of(
-            List<InstanceKey> registered, List<InstanceSpec> healthy, Set<String> names, Consumer<String> warnings) {
+            TemplateSectionInstances section, Set<String> names, Consumer<String> warnings) {
         Map<String, InstanceKey> bySanitizedName = new TreeMap<>();
-        List<InstanceKey> preferredFirst = registered.stream()
+        List<InstanceKey> preferredFirst = section.registered().stream()
                 .sorted(Comparator.comparing((InstanceKey key) -> !key.service().equals(folded(key)))
                         .thenComparing(key -> !key.service().equals(InstanceTemplateVariables.sanitize(key.service())))
                         .thenComparing(InstanceKey::service))
@@ -38,7 +38,7 @@ final class ServiceTemplateVariables {
                         + ": in a proxy configuration, its name would collide with " + first.service());
             }
         }
-        Map<String, List<InstanceSpec>> byService = healthy.stream()
+        Map<String, List<InstanceSpec>> byService = section.healthy().stream()
                 .collect(Collectors.groupingBy(spec -> spec.key().service()));
         return bySanitizedName.values().stream()
                 .map(key -> Map.<String, Object>of(
@@ -46,9 +46,13 @@ final class ServiceTemplateVariables {
                         InstanceTemplateVariables.sanitize(key.service()),
                         "namespace",
                         InstanceTemplateVariables.sanitize(key.namespace()),
+                        "cluster",
+                        InstanceTemplateVariables.sanitize(section.cluster()),
+                        "stale",
+                        section.stale(),
                         INSTANCES,
                         InstanceTemplateVariables.of(
-                                byService.getOrDefault(key.service(), List.of()), names, warnings)))
+                                byService.getOrDefault(key.service(), List.of()), section.origin(), names, warnings)))
                 .toList();
     }
 

@@ -12,21 +12,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Renders all template files from the current service views. Not thread-safe. */
 public final class TemplateRenderer {
     private final Map<Path, FileTemplate> templates;
     private final Function<ViewQuery, ServiceSnapshot> views;
+    private final Predicate<ViewQuery> isStale;
     private final Consumer<String> warnings;
     private Set<String> warned = Set.of();
     private Map<ViewQuery, ServiceSnapshot> rendered = Map.of();
+    private Set<ViewQuery> renderedStale = Set.of();
     private Map<Path, String> texts = Map.of();
 
     /** Creates a renderer for {@code templates}, keyed by output file. Each warning is reported only once while its cause persists. */
     public TemplateRenderer(
-            Map<Path, FileTemplate> templates, Function<ViewQuery, ServiceSnapshot> views, Consumer<String> warnings) {
+            Map<Path, FileTemplate> templates,
+            Function<ViewQuery, ServiceSnapshot> views,
+            Predicate<ViewQuery> isStale,
+            Consumer<String> warnings) {
         this.templates = templates;
         this.views = views;
+        this.isStale = isStale;
         this.warnings = warnings;
     }
 
@@ -39,16 +47,19 @@ public final class TemplateRenderer {
         if (known.values().stream().anyMatch(snapshot -> snapshot.source() == ServiceSnapshot.Source.NONE)) {
             return Optional.empty();
         }
-        if (!known.equals(rendered)) { // cheap: an unchanged snapshot is the same object
+        Set<ViewQuery> stale = known.keySet().stream().filter(isStale).collect(Collectors.toSet());
+        if (!known.equals(rendered)
+                || !stale.equals(renderedStale)) { // cheap: an unchanged snapshot is the same object
             Map<Path, String> output = new LinkedHashMap<>();
             Set<String> current = new LinkedHashSet<>();
-            Function<ViewQuery, TemplateSectionInstances> sections =
-                    query -> TemplateSectionInstances.of(Objects.requireNonNull(known.get(query)));
+            Function<ViewQuery, TemplateSectionInstances> sections = query ->
+                    TemplateSectionInstances.of(Objects.requireNonNull(known.get(query)), stale.contains(query));
             templates.forEach((file, template) -> output.put(file, template.render(sections, current::add)));
             current.stream().filter(warning -> !warned.contains(warning)).forEach(warnings);
             warned = current;
             texts = output;
             rendered = known;
+            renderedStale = stale;
         }
         return Optional.of(texts);
     }

@@ -12,6 +12,7 @@ import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -19,12 +20,17 @@ import java.util.function.Supplier;
 public final class TemplateSectionWatch {
     private final Supplier<ServiceSnapshot> current;
     private final Supplier<WatchState> state;
+    private final BooleanSupplier stale;
     private final Consumer<Duration> awaitSynced;
 
     private TemplateSectionWatch(
-            Supplier<ServiceSnapshot> current, Supplier<WatchState> state, Consumer<Duration> awaitSynced) {
+            Supplier<ServiceSnapshot> current,
+            Supplier<WatchState> state,
+            BooleanSupplier stale,
+            Consumer<Duration> awaitSynced) {
         this.current = current;
         this.state = state;
+        this.stale = stale;
         this.awaitSynced = awaitSynced;
     }
 
@@ -32,13 +38,17 @@ public final class TemplateSectionWatch {
     public static TemplateSectionWatch open(RegistryClient client, ViewQuery query, CliClock clock) {
         if (!query.service().isEmpty()) {
             ServiceView view = client.view(query);
-            return new TemplateSectionWatch(view::current, view::state, view::awaitSynced);
+            return new TemplateSectionWatch(view::current, view::state, view::isStale, view::awaitSynced);
         }
         InstanceWatch watch = client.watch(new WatchQuery(
-                query.namespace(), List.of(), InstanceFilter.ALL, query.selector(), ReadOptions.linearizable()));
+                        query.namespace(), List.of(), InstanceFilter.ALL, query.selector(), ReadOptions.linearizable())
+                .withCluster(query.cluster()));
         NamespaceSnapshots snapshots = new NamespaceSnapshots();
         return new TemplateSectionWatch(
-                () -> snapshots.of(watch.current(), clock.monotonicNanos()), watch::state, watch::awaitSynced);
+                () -> snapshots.of(watch.current(), clock.monotonicNanos()),
+                watch::state,
+                watch::isStale,
+                watch::awaitSynced);
     }
 
     /** Returns the current snapshot, which is the same object until an instance changes. */
@@ -48,6 +58,11 @@ public final class TemplateSectionWatch {
 
     public WatchState state() {
         return state.get();
+    }
+
+    /** Returns true if the instances come from a stale mirror. */
+    public boolean isStale() {
+        return stale.getAsBoolean();
     }
 
     /** Returns true if the watch is connected to a node and receiving changes. */

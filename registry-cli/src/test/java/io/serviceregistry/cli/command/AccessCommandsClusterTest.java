@@ -11,9 +11,11 @@ import io.serviceregistry.cli.time.SystemCliClock;
 import io.serviceregistry.client.Token;
 import io.serviceregistry.node.boot.FreePorts;
 import io.serviceregistry.node.boot.Node;
+import io.serviceregistry.node.boot.SharedFederation;
 import io.serviceregistry.node.config.NodeConfigLoader;
 import io.serviceregistry.node.testkit.LongForm;
 import io.serviceregistry.node.testkit.RecordingFaultHandler;
+import io.serviceregistry.node.testkit.Shared;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -183,6 +185,44 @@ class AccessCommandsClusterTest {
         run(7, "discover ledger");
     }
 
+    @Test
+    void anInvitationExportsOnlyItsServicesAndIsRotatedByRepeatingIt(@Shared SharedFederation clusters)
+            throws IOException {
+        run(0, "register exported --id e1 -n partner --ttl none" + ANA);
+        run(0, "register private --id p1 -n partner --ttl none" + ANA);
+        String invite = "federation invite west -n partner --service export* --out ~/invitation --force" + ANA;
+        assertThat(run(0, invite)).contains("token:federation-west.1").doesNotContain("reg_", "does not use TLS");
+        assertThat(Files.getPosixFilePermissions(folder.resolve("invitation")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        Files.copy(folder.resolve("invitation"), folder.resolve("first-invitation"));
+        Map<String, String> west = Map.of("REGISTRY_ADDRESSES", clusters.address(SharedFederation.WEST));
+
+        run(0, "federation connect --invitation ~/invitation", west);
+        assertThat(run(0, "services -n partner --cluster prod", west))
+                .contains("exported")
+                .doesNotContain("private");
+        run(0, "federation connect prod --priority 2", west); // keeps the token and the CA
+        run(0, "certs init ~/other --cluster other n1=127.0.0.1");
+        String otherCa = "federation connect prod --remote-ca ~/other/ca.pem";
+        assertThat(run(2, otherCa, west)).contains("--remote-token-file");
+        assertThat(run(1, otherCa + " --remote-token-file ~/invitation -o json", west))
+                .contains("\"cause\":\"TLS\"");
+
+        assertThat(run(0, invite)).contains("The earlier token:federation-west.1 expires in 1d");
+        run(0, "federation connect --invitation ~/first-invitation", west);
+        run(0, invite + " --overlap 0s");
+        run(0, "federation connect --invitation ~/invitation", west);
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(run(1, "federation connect --invitation ~/first-invitation -o json", west))
+                                .contains("\"cause\":\"UNAUTHENTICATED\"")
+                                .doesNotContain("reg_"));
+        run(0, "federation connect --invitation ~/invitation", west);
+        assertThat(run(0, "federation status -o json", west))
+                .contains("\"has_token\":true")
+                .doesNotContain("reg_");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"whoami --token=", "whoami --token-file ", "token revoke ", "token new "})
     void redactsATokenPassedAsTheWrongArgument(String line) {
@@ -192,8 +232,11 @@ class AccessCommandsClusterTest {
 
     /** Runs a command, asserts its exit code, and returns its output. {@code ~} stands for the temporary directory. */
     private static String run(int exitCode, String line) {
+        return run(exitCode, line, Map.of("REGISTRY_ADDRESSES", address, "REGISTRY_CA", "certs/ca.pem"));
+    }
+
+    private static String run(int exitCode, String line, Map<String, String> environment) {
         RecordingTerminal terminal = new RecordingTerminal();
-        Map<String, String> environment = Map.of("REGISTRY_ADDRESSES", address, "REGISTRY_CA", "certs/ca.pem");
         int actual = RegistryCtl.commandLine(new ProcessContext(
                         environment, null, "registryctl", folder, terminal.terminal(), new SystemCliClock()))
                 .execute(Stream.of((line + " --timeout 60s").split(" "))

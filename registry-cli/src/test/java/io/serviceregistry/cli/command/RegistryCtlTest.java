@@ -143,6 +143,24 @@ class RegistryCtlTest {
         }
 
         @Test
+        void includeContradictoryFederationOptions() {
+            for (String line : List.of(
+                    "discover pay --cluster west --failover",
+                    "discover pay --min-healthy 2",
+                    "discover pay --failover --min-healthy 0",
+                    "watch --failover",
+                    "services --failover",
+                    "federation invite east --namespace *",
+                    "federation connect",
+                    "federation connect west --plaintext --remote-ca system",
+                    "federation connect west --home a --no-homes")) {
+                assertThat(run((line + " --address 127.0.0.1:1").split(" ")))
+                        .as(line)
+                        .isEqualTo(2);
+            }
+        }
+
+        @Test
         void includeMinInZoneWithoutAZone() {
             assertThat(run("discover", "payments", "--min-in-zone", "2")).isEqualTo(2);
             assertThat(terminal.err()).contains("--zone=ZONE");

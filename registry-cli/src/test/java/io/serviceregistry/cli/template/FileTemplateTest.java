@@ -103,7 +103,7 @@ class FileTemplateTest {
                 "{{#services shop/ zone=a}}{{name}}:{{#instances}}{{name}}/{{id}}{{/instances}}{{^instances}}none{{/instances}} {{/services}}",
                 "");
         TemplateSectionInstances selection = new TemplateSectionInstances(
-                List.of(P1.key(), InstanceKey.of("down", "1"), InstanceKey.of("Pay", "1")), List.of(P1));
+                List.of(P1.key(), InstanceKey.of("down", "1"), InstanceKey.of("Pay", "1")), List.of(P1), "east", false);
 
         assertThat(template.queries())
                 .containsExactly(ViewQuery.of("").inNamespace("shop").withSelector("zone=a"));
@@ -187,6 +187,45 @@ class FileTemplateTest {
     }
 
     @Test
+    void sectionNamesAClusterOrRequestsFailover() {
+        FileTemplate template = new FileTemplate(
+                "t",
+                "{{#service a~cluster=west}}{{/service}}{{^service eu/b~failover zone=a}}{{/service}}"
+                        + "{{#service c ~failover=3}}{{/service}}{{#services~cluster=west}}{{/services}}"
+                        + "{{#services eu/~cluster=north canary}}{{/services}}",
+                "default");
+
+        assertThat(template.queries())
+                .containsExactly(
+                        ViewQuery.of("a").inCluster("west"),
+                        ViewQuery.of("b")
+                                .inNamespace("eu")
+                                .withSelector("zone=a")
+                                .withFailover(),
+                        ViewQuery.of("c").withFailover(3),
+                        ViewQuery.of("").inCluster("west"),
+                        ViewQuery.of("")
+                                .inNamespace("eu")
+                                .withSelector("canary")
+                                .inCluster("north"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "service a~west",
+                "service a~cluster=",
+                "service a~failover=0",
+                "service a~failover~cluster=b",
+                "services ~failover"
+            })
+    void rejectsAnInvalidClusterOption(String section) {
+        assertThatThrownBy(() -> new FileTemplate("t", "{{#" + section + "}}{{/" + section + "}}", ""))
+                .isInstanceOf(CliException.class)
+                .hasMessageContaining("~failover");
+    }
+
+    @Test
     void rendersNothingUntilEveryViewHasSynced() {
         Map<String, ServiceSnapshot> known = new HashMap<>();
         TemplateRenderer rendering = new TemplateRenderer(
@@ -194,6 +233,7 @@ class FileTemplateTest {
                         Path.of("f"),
                         new FileTemplate("t", "{{^service a}}a{{/service a}}{{^service b}}b{{/service b}}", "")),
                 query -> known.getOrDefault(query.service(), ServiceSnapshot.NONE),
+                query -> false,
                 warnings::add);
         for (String service : List.of("a", "b")) {
             assertThat(rendering.tryRender()).isEmpty();

@@ -13,6 +13,7 @@ import io.serviceregistry.cli.agent.definition.YamlOrJsonParser;
 import io.serviceregistry.cli.agent.definition.YamlValue;
 import io.serviceregistry.cli.output.json.InstanceJson;
 import io.serviceregistry.client.Check;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.ViewQuery;
@@ -31,7 +32,7 @@ final class AgentApiRoutes {
     private static final Pattern INSTANCES = Pattern.compile("/v1/instances/?");
     private static final Pattern INSTANCE =
             Pattern.compile("/v1/instances/([^/]+)/([^/]+)(?:(/drain)|/checks/([^/]+))?/?");
-    private static final List<String> PARAMETERS = List.of("namespace", "after", "wait");
+    private static final List<String> PARAMETERS = List.of("namespace", "after", "wait", "cluster", "failover");
 
     private final Agent agent;
     private final ServiceViewCache views;
@@ -60,6 +61,9 @@ final class AgentApiRoutes {
         if (method.equals("GET") && service.matches()) {
             return discover(namespace, segment("service", service.group(1)), uri);
         }
+        if (!cluster(uri).equals(ClusterChoice.DEFAULT)) {
+            throw new DefinitionException(LOCATION, "cluster and failover apply only to GET /v1/services/SERVICE");
+        }
         if (method.equals("GET") && INSTANCES.matcher(uri.rawPath()).matches()) {
             return listInstances().asFuture();
         }
@@ -82,9 +86,29 @@ final class AgentApiRoutes {
         String after = parameter(uri, "after", "").text();
         return views.discover(
                 ViewQuery.of(service.name(DefinitionReader.MAX_NAME))
-                        .inNamespace(namespace.name(DefinitionReader.MAX_NAME)),
+                        .inNamespace(namespace.name(DefinitionReader.MAX_NAME))
+                        .withCluster(cluster(uri)),
                 after,
                 parameter(uri, "wait", after.isEmpty() ? "5s" : "30s").duration(Duration.ZERO, MAX_WAIT));
+    }
+
+    /** Returns the cluster that the parameters select. The value of {@code failover} is a flag, or the minimum of healthy instances. */
+    private static ClusterChoice cluster(QueryStringDecoder uri) {
+        String name = uri.parameters().containsKey("cluster")
+                ? parameter(uri, "cluster", "").name(DefinitionReader.MAX_NAME)
+                : "";
+        String failover = String.join(",", uri.parameters().getOrDefault("failover", List.of("false")));
+        if (!failover.matches("|true|false|[0-9]{1,6}")) {
+            throw new DefinitionException(
+                    LOCATION, "invalid failover (expected: true, false, or a number of healthy instances)");
+        }
+        return new ClusterChoice(
+                name,
+                switch (failover) {
+                    case "false" -> 0;
+                    case "", "true" -> 1;
+                    default -> Integer.parseInt(failover);
+                });
     }
 
     private AgentResponse change(InstanceKey key, Matcher path, boolean put, String body) {

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.output.json.InstanceJson;
 import io.serviceregistry.client.AccessRefusedException;
+import io.serviceregistry.client.ClusterChoice;
+import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewChange;
@@ -17,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -31,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 final class ServiceViewCache {
     /** Maximum number of cached views. Equals the connection limit, so a view without a waiting request can always be evicted (LRU). */
     private static final int MAX_VIEWS = AgentApiServer.MAX_CONNECTIONS;
+
+    private static final Set<ErrorReason> NOT_LINKED =
+            Set.of(ErrorReason.UNKNOWN_CLUSTER, ErrorReason.NAMESPACE_NOT_MIRRORED);
 
     private final RegistryClient client;
     private final ScheduledExecutorService eventLoop;
@@ -107,15 +114,21 @@ final class ServiceViewCache {
             });
         }
 
-        /** Returns true if a long poll can complete. Any other revision counts, because a restored registry has a lower one. */
+        /**
+         * Returns true if a long poll can complete. Any other revision counts, because a restored registry has a lower one.
+         *
+         * @param after REVISION, or CLUSTER:REVISION to notice a failover between clusters that have the same revision
+         */
         boolean hasChanged(String after) {
             ServiceSnapshot known = view.current();
             // A new view receives its instances shortly before it reports that it is connected.
             boolean connecting = initialState instanceof WatchState.Connecting && initialState.equals(view.state());
             return view.state().refusal().isPresent()
+                    || findRejection().isPresent()
                     || (!connecting
                             && known.source() != ServiceSnapshot.Source.NONE
-                            && !after.equals(Long.toString(known.revision())));
+                            && !after.equals(Long.toString(known.revision()))
+                            && !after.equals(known.cluster() + ':' + known.revision()));
         }
 
         AgentResponse buildResponse() {
@@ -123,6 +136,11 @@ final class ServiceViewCache {
             if (refusal.isPresent()) {
                 return AgentResponse.error(
                         403, refusal.get().reason().name(), refusal.get().getMessage());
+            }
+            Optional<RegistryException> rejection = findRejection();
+            if (rejection.isPresent()) {
+                return AgentResponse.error(
+                        400, rejection.get().reason().name(), rejection.get().getMessage());
             }
             ServiceSnapshot known = view.current();
             if (known.source() == ServiceSnapshot.Source.NONE) {
@@ -136,8 +154,23 @@ final class ServiceViewCache {
                     .put("revision", known.revision())
                     .put("connected", view.isConnected())
                     .put("age_millis", view.age().map(Duration::toMillis).orElse(null));
+            if (!view.query().cluster().equals(ClusterChoice.DEFAULT)) {
+                json.put("cluster", known.cluster()).put("stale", view.isStale());
+            }
             known.whyNoneHealthy().ifPresent(reason -> json.put("empty_reason", reason.name()));
             return new AgentResponse(200, json, instancesOf(known));
+        }
+
+        /** Returns the error if the view has no data because the registry rejects its query, such as for an unknown cluster. */
+        private Optional<RegistryException> findRejection() {
+            WatchState state = view.state();
+            if (view.current().source() != ServiceSnapshot.Source.NONE) {
+                return Optional.empty();
+            }
+            if (state instanceof WatchState.Connecting connecting) {
+                return Optional.ofNullable(connecting.cause()).filter(cause -> NOT_LINKED.contains(cause.reason()));
+            }
+            return state instanceof WatchState.Rejected rejected ? Optional.of(rejected.cause()) : Optional.empty();
         }
 
         /** Returns the healthy instances as JSON. Each snapshot is encoded only once, one instance at a time. */

@@ -55,6 +55,7 @@ import picocli.CommandLine.Parameters;
                     + " a usable address. With ^ instead of #, it renders only if there is none. Its fields:",
             "  address, host, port, scheme  of the first endpoint; address is host:port",
             "  name, namespace              of the service",
+            "  cluster, #stale              its cluster, and if that mirror is stale",
             "  id, zone, weight, meta.KEY   as registered",
             "  weight256                    the weight, scaled down to HAProxy's 1..256",
             "  -index, #-first, #-last      position in the list, starting at 1",
@@ -63,6 +64,7 @@ import picocli.CommandLine.Parameters;
             "  #tags                        for each tag, which is {{.}}",
             "  #endpoint.NAME               with the address of that endpoint",
             "The section 'services [NAMESPACE/] [SELECTOR]' repeats for each service, with name, namespace and the section #instances, which has the fields above.",
+            "To read another cluster, append ~cluster=CLUSTER, ~failover or ~failover=MIN_HEALTHY to NAME.",
             "Values are limited to 255 characters from A-Z a-z 0-9 . _ -. Any other character, and a"
                     + " missing value, is rendered as _.",
             ""
@@ -136,7 +138,10 @@ public final class TemplateCliCommand extends CliCommand {
                             .forEach(query -> views.computeIfAbsent(
                                     query, absent -> TemplateSectionWatch.open(client, query, session.clock()))));
             TemplateRenderer rendering = new TemplateRenderer(
-                    templates, query -> Objects.requireNonNull(views.get(query)).current(), this::notice);
+                    templates,
+                    query -> Objects.requireNonNull(views.get(query)).current(),
+                    query -> Objects.requireNonNull(views.get(query)).isStale(),
+                    this::notice);
             awaitRegistry(views.values());
             views.forEach(this::warnIfEmpty);
             if (once) {

@@ -1,6 +1,8 @@
 package io.serviceregistry.cli.command.catalog;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.option.ClusterChoiceOptions;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.InstanceFilterOption;
 import io.serviceregistry.cli.command.option.NamespaceOption;
@@ -9,6 +11,7 @@ import io.serviceregistry.cli.command.option.SelectorOption;
 import io.serviceregistry.cli.output.json.ServiceJson;
 import io.serviceregistry.cli.output.text.InstanceFormatter;
 import io.serviceregistry.cli.output.text.ServiceFormatter;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.ServiceInstances;
 import io.serviceregistry.client.ServiceQuery;
@@ -58,25 +61,33 @@ public final class DiscoverCliCommand extends CliCommand {
     @Mixin
     private ConsistencyOptions consistency = new ConsistencyOptions();
 
+    @Mixin
+    private ClusterChoiceOptions cluster = new ClusterChoiceOptions();
+
     @Override
     protected void execute() {
+        ClusterChoice choice = cluster.value();
         ServiceQuery allZones = ServiceQuery.of(service)
                 .inNamespace(namespace.value())
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
                 .withSelector(selector.value())
-                .withRead(consistency.options());
+                .withCluster(choice)
+                .withRead(consistency.options(choice));
         ServiceQuery query = zone == null ? allZones : zone.applyTo(allZones);
         ServiceInstances found =
                 session.client().discover(query.withLimit(limit).withPageToken(pageToken));
-        session.print(ServiceJson.of(namespace.value(), found), () -> print(found));
+        boolean federated = !choice.equals(ClusterChoice.DEFAULT);
+        ObjectNode json = ServiceJson.of(namespace.value(), found);
+        session.print(federated ? ServiceJson.withCluster(json, found.header()) : json, () -> print(found, federated));
     }
 
-    private void print(ServiceInstances found) {
+    private void print(ServiceInstances found, boolean federated) {
         if (found.instances().isEmpty()) {
             session.terminal().print(ServiceFormatter.emptyMessage(found));
         } else {
             session.terminal().print(InstanceFormatter.table(found.instances()));
         }
-        session.terminal().print(ServiceFormatter.footer(found));
+        session.terminal()
+                .print(federated ? ServiceFormatter.footerWithCluster(found) : ServiceFormatter.footer(found));
     }
 }

@@ -2,10 +2,12 @@ package io.serviceregistry.cli.command.catalog;
 
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.PagedListing;
+import io.serviceregistry.cli.command.option.ClusterNameOption;
 import io.serviceregistry.cli.command.option.ConsistencyOptions;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.output.json.ServiceJson;
 import io.serviceregistry.cli.output.text.ServiceFormatter;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ServicePage;
 import io.serviceregistry.client.ServiceSummary;
 import io.serviceregistry.client.ServicesQuery;
@@ -22,17 +24,29 @@ public final class ListServicesCliCommand extends CliCommand {
     @Mixin
     private ConsistencyOptions consistency = new ConsistencyOptions();
 
+    @Mixin
+    private ClusterNameOption cluster = new ClusterNameOption();
+
     @Override
     protected void execute() {
+        ClusterChoice choice = cluster.value();
         ServicesQuery query = ServicesQuery.of(namespace.value())
                 .withPageSize(PagedListing.PAGE_SIZE)
-                .withRead(consistency.options());
+                .inCluster(choice.name())
+                .withRead(consistency.options(choice));
         PagedListing<ServiceSummary> all = PagedListing.fetchAll(
                 token -> session.client().listServices(query.withPageToken(token)),
                 ServicePage::services,
                 ServicePage::nextPageToken,
                 ServicePage::header);
         var json = ServiceJson.of(namespace.value(), all.header(), all.items());
-        all.print(session, json, ServiceFormatter::services, "No services in namespace " + namespace.value() + ".");
+        String ifEmpty = "No services in namespace " + namespace.value() + ".";
+        if (choice.isNamed()) {
+            String footer = "revision " + all.header().revision() + ServiceFormatter.clusterAndAge(all.header());
+            all.print(
+                    session, ServiceJson.withCluster(json, all.header()), ServiceFormatter::services, ifEmpty, footer);
+        } else {
+            all.print(session, json, ServiceFormatter::services, ifEmpty);
+        }
     }
 }

@@ -2,12 +2,14 @@ package io.serviceregistry.cli.command.catalog;
 
 import io.serviceregistry.cli.command.common.CliCommand;
 import io.serviceregistry.cli.command.common.WatchStatusMessages;
+import io.serviceregistry.cli.command.option.ClusterChoiceOptions;
 import io.serviceregistry.cli.command.option.InstanceFilterOption;
 import io.serviceregistry.cli.command.option.NamespaceOption;
 import io.serviceregistry.cli.command.option.SelectorOption;
 import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.json.WatchEventJson;
 import io.serviceregistry.cli.output.text.WatchEventFormatter;
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceFilter;
 import io.serviceregistry.client.InstanceWatch;
@@ -16,6 +18,7 @@ import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.WatchedInstances;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +37,8 @@ import picocli.CommandLine.Parameters;
                     + " node fails, the watch resumes on another node."
         })
 public final class WatchCliCommand extends CliCommand {
+    /** Interval at which the staleness of a mirror is polled. Polling sends no request. */
+    private static final Duration STALENESS_INTERVAL = Duration.ofMillis(200);
 
     @Parameters(
             arity = "0..*",
@@ -50,19 +55,32 @@ public final class WatchCliCommand extends CliCommand {
     @Mixin
     private NamespaceOption namespace = new NamespaceOption();
 
+    @Mixin
+    private ClusterChoiceOptions cluster = new ClusterChoiceOptions();
+
     @Option(names = "--once", description = "Print the current instances and exit.")
     private boolean once;
 
     @Override
-    protected void execute() {
+    protected void execute() throws InterruptedException {
+        ClusterChoice choice = cluster.value();
+        if (choice.isFailover() && services.size() != 1) {
+            throw new IllegalArgumentException("--failover needs exactly one SERVICE");
+        }
         WatchQuery query = WatchQuery.of(services.toArray(String[]::new))
                 .inNamespace(namespace.value())
                 .withFilter(filter == null ? InstanceFilter.HEALTHY : filter.value())
-                .withSelector(selector.value());
-        PrintingListener listener = new PrintingListener();
+                .withSelector(selector.value())
+                .withCluster(choice);
+        PrintingListener listener = new PrintingListener(!choice.equals(ClusterChoice.DEFAULT));
         try (RegistryClient client = session.connectLongLived();
                 InstanceWatch watch = client.watch(query, listener)) {
+            listener.watch.complete(watch);
             watch.awaitSynced(session.options().timeout());
+            while (listener.federated && !once && !listener.finalState.isDone()) {
+                listener.printStalenessIfChanged();
+                session.clock().sleep(STALENESS_INTERVAL);
+            }
             WatchState last =
                     once ? listener.printed.thenApply(done -> watch.state()).join() : listener.finalState.join();
             if (last instanceof WatchState.Rejected rejected) {
@@ -79,10 +97,37 @@ public final class WatchCliCommand extends CliCommand {
         private final CompletableFuture<WatchState> finalState = new CompletableFuture<>();
         private final CompletableFuture<Void> printed = new CompletableFuture<>();
         private final WatchStatusMessages messages = new WatchStatusMessages(session.clock());
+        private final CompletableFuture<InstanceWatch> watch = new CompletableFuture<>();
+        private final boolean federated;
+        private String printedCluster = "";
+        private boolean printedStale;
+
+        PrintingListener(boolean federated) {
+            this.federated = federated;
+        }
+
+        /** Reports a mirror that has become stale or fresh, for which a watch has no event. */
+        synchronized void printStalenessIfChanged() {
+            InstanceWatch open = watch.join();
+            if (open.isStale() != printedStale && open.current().cluster().equals(printedCluster)) {
+                printedStale = !printedStale;
+                session.print(
+                        WatchEventJson.mirror(printedCluster, open.age(), printedStale),
+                        WatchEventFormatter.cluster(printedCluster, open.age(), printedStale));
+            }
+        }
 
         @Override
-        public void synced(WatchedInstances previous, WatchedInstances current) {
-            if (session.isJson()) {
+        public synchronized void synced(WatchedInstances previous, WatchedInstances current) {
+            if (federated) {
+                InstanceWatch open = watch.join();
+                printedCluster = current.cluster();
+                printedStale = open.isStale();
+                session.print(WatchEventJson.syncedInCluster(current, open.age(), printedStale), () -> {
+                    session.terminal().print(WatchEventFormatter.cluster(printedCluster, open.age(), printedStale));
+                    session.terminal().print(WatchEventFormatter.synced(current, session.style()));
+                });
+            } else if (session.isJson()) {
                 session.terminal().print(TerminalEscaper.json(WatchEventJson.synced(current)));
             } else {
                 session.terminal().print(WatchEventFormatter.synced(current, session.style()));

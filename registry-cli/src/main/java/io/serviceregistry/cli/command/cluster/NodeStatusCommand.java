@@ -7,11 +7,14 @@ import io.serviceregistry.cli.command.common.CliCredentials;
 import io.serviceregistry.cli.outcome.CliExitCode;
 import io.serviceregistry.cli.output.json.NodeStatusJson;
 import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.cli.output.text.FederationFormatter;
 import io.serviceregistry.cli.output.text.NodeStatusFormatter;
 import io.serviceregistry.client.AccessRefusedException;
 import io.serviceregistry.client.NodeStatus;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.RegistryException;
+import io.serviceregistry.client.federation.RemoteLinkStatus;
+import io.serviceregistry.client.federation.RemoteLinks;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,6 +35,7 @@ import picocli.CommandLine.Parameters;
                     + " node denies access, and with 4 otherwise."
         })
 public final class NodeStatusCommand extends CliCommand {
+    private static final int FEDERATION_FEATURE_LEVEL = 9;
 
     @Parameters(
             arity = "0..*",
@@ -45,6 +49,7 @@ public final class NodeStatusCommand extends CliCommand {
         Map<String, NodeStatus> statuses = new LinkedHashMap<>();
         Map<String, String> errors = new LinkedHashMap<>();
         Set<String> denied = new HashSet<>();
+        Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
         CliCredentials credentials = nodes.isEmpty()
                 ? session.credentialsResolver().forDefaultNodes()
                 : session.credentialsResolver().of(nodes);
@@ -64,9 +69,11 @@ public final class NodeStatusCommand extends CliCommand {
                     errors.put(address, String.valueOf(failure.getMessage()));
                 }
             });
+            links.putAll(links(client, statuses));
         }
-        session.print(json(addresses, statuses, errors), () -> {
+        session.print(json(addresses, statuses, errors, links), () -> {
             session.terminal().print(NodeStatusFormatter.table(addresses, statuses, denied));
+            FederationFormatter.summary(links.values()).ifPresent(session.terminal()::print);
             errors.forEach((address, error) -> session.terminal().notice(address + ": " + error));
         });
 
@@ -75,16 +82,41 @@ public final class NodeStatusCommand extends CliCommand {
         exitWith((denied.isEmpty() ? readiness : CliExitCode.REFUSED).number());
     }
 
+    /** Returns the federation links of each node that has any. Omits a node that predates federation, or that denies the request. */
+    private static Map<String, List<RemoteLinkStatus>> links(RegistryClient client, Map<String, NodeStatus> statuses) {
+        Map<String, CompletableFuture<List<RemoteLinkStatus>>> requests = new LinkedHashMap<>();
+        statuses.forEach((address, status) -> {
+            if (status.featureLevel() >= FEDERATION_FEATURE_LEVEL) {
+                requests.put(
+                        address,
+                        client.async()
+                                .listRemotes(address)
+                                .thenApply(RemoteLinks::remotes)
+                                .exceptionally(failure -> List.of()));
+            }
+        });
+        Map<String, List<RemoteLinkStatus>> links = new LinkedHashMap<>();
+        requests.forEach((address, response) -> links.put(address, response.join()));
+        links.values().removeIf(List::isEmpty);
+        return links;
+    }
+
     private static ObjectNode json(
-            List<String> addresses, Map<String, NodeStatus> statuses, Map<String, String> errors) {
+            List<String> addresses,
+            Map<String, NodeStatus> statuses,
+            Map<String, String> errors,
+            Map<String, List<RemoteLinkStatus>> links) {
         ObjectNode json = WriteResultJson.empty();
         ArrayNode list = json.putArray("nodes");
         for (String address : addresses) {
             NodeStatus response = statuses.get(address);
-            list.add(
-                    response == null
-                            ? NodeStatusJson.unreachable(address, errors.getOrDefault(address, ""))
-                            : NodeStatusJson.of(address, response));
+            ObjectNode node = response == null
+                    ? NodeStatusJson.unreachable(address, errors.getOrDefault(address, ""))
+                    : NodeStatusJson.of(address, response);
+            links.getOrDefault(address, List.of())
+                    .forEach(remote ->
+                            node.withArrayProperty("remotes").add(remote.link().name()));
+            list.add(node);
         }
         return json;
     }

@@ -35,13 +35,23 @@ public record PagedListing<T>(List<T> items, AnswerHeader header) {
     /** Prints the JSON in JSON mode. Otherwise prints the table, or {@code ifEmpty} if there are no items, and then the footer. */
     public void print(
             CliInvocationContext session, ObjectNode json, Function<List<T>, TextTable> table, String ifEmpty) {
+        print(session, json, table, ifEmpty, footer());
+    }
+
+    /** Prints the listing with the given footer instead of the default one. */
+    public void print(
+            CliInvocationContext session,
+            ObjectNode json,
+            Function<List<T>, TextTable> table,
+            String ifEmpty,
+            String footer) {
         session.print(json, () -> {
             if (items.isEmpty()) {
                 session.terminal().print(ifEmpty);
             } else {
                 session.terminal().print(table.apply(items));
             }
-            session.terminal().print(footer());
+            session.terminal().print(footer);
         });
     }
 

@@ -1,7 +1,9 @@
 package io.serviceregistry.cli.command.option;
 
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.client.ReadOptions;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,7 +27,7 @@ public final class ConsistencyOptions {
                 "at-least=REV: includes at least this revision.",
                 "local: reads one node's state, even without a quorum, and reports how stale it may be."
             })
-    private ReadOptions read = ReadOptions.linearizable();
+    private @Nullable ReadOptions given;
 
     @Option(
             names = "--max-age",
@@ -34,6 +36,13 @@ public final class ConsistencyOptions {
     private @Nullable Duration maxAge;
 
     public ReadOptions options() {
+        return options(ClusterChoice.DEFAULT);
+    }
+
+    /** Returns the options for a read of the chosen cluster. The default is local if the read may use a mirror. */
+    public ReadOptions options(ClusterChoice cluster) {
+        ReadOptions read = Objects.requireNonNullElse(
+                given, cluster.equals(ClusterChoice.DEFAULT) ? ReadOptions.linearizable() : ReadOptions.local());
         if (maxAge == null) {
             return read;
         }
@@ -41,7 +50,7 @@ public final class ConsistencyOptions {
             return new ReadOptions(read.consistency(), read.minRevision(), maxAge);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(
-                    java.util.Objects.requireNonNull(command).commandLine(), "--max-age needs --consistency local", e);
+                    Objects.requireNonNull(command).commandLine(), "--max-age needs --consistency local", e);
         }
     }
 

@@ -48,6 +48,11 @@ public final class ServiceJson {
         return json;
     }
 
+    /** Adds the cluster and staleness of a read that named a cluster or requested failover, and returns {@code json}. */
+    public static ObjectNode withCluster(ObjectNode json, AnswerHeader header) {
+        return json.put("cluster", header.cluster()).put("stale", header.stale());
+    }
+
     /** Adds the revision, log index, node and age from a response header, and returns {@code json}. */
     private static ObjectNode putHeader(ObjectNode json, AnswerHeader header) {
         json.put("revision", header.revision());

@@ -6,9 +6,11 @@ import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.WatchedInstances;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Formats the output of {@code watch} as one JSON object per line: {@code {"synced": ...}}, then {@code {"event": ...}}. */
 public final class WatchEventJson {
@@ -22,6 +24,26 @@ public final class WatchEventJson {
         ArrayNode instances = synced.putArray("instances");
         watched.all().forEach(instance -> instances.add(InstanceJson.of(instance)));
         return line;
+    }
+
+    /** Returns the {@code synced} object of a watch that named a cluster or requested failover. */
+    public static ObjectNode syncedInCluster(WatchedInstances watched, Optional<Duration> age, boolean stale) {
+        ObjectNode line = synced(watched);
+        putOrigin(line.withObjectProperty("synced"), watched.cluster(), age, stale);
+        return line;
+    }
+
+    /** Returns the {@code mirror} object, which reports that the watched mirror has become stale or fresh. */
+    public static ObjectNode mirror(String cluster, Optional<Duration> age, boolean stale) {
+        ObjectNode line = WriteResultJson.empty();
+        putOrigin(line.putObject("mirror"), cluster, age, stale);
+        return line;
+    }
+
+    private static void putOrigin(ObjectNode json, String cluster, Optional<Duration> age, boolean stale) {
+        json.put("cluster", cluster)
+                .put("age_millis", age.map(Duration::toMillis).orElse(null))
+                .put("stale", stale);
     }
 
     /** Returns one {@code event} object per change. */

@@ -2,6 +2,7 @@ package io.serviceregistry.cli.output.text;
 
 import io.serviceregistry.cli.output.HumanDuration;
 import io.serviceregistry.cli.output.TerminalColorRole;
+import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.cli.output.TextTable;
 import io.serviceregistry.cli.output.TextTable.Cell;
 import io.serviceregistry.client.AnswerHeader;
@@ -15,10 +16,33 @@ import java.util.stream.Collectors;
 
 /** Formats the results of {@code discover}, {@code services} and {@code namespaces} as human-readable text. */
 public final class ServiceFormatter {
+    static final String STALE = "STALE: the mirror is out of date, see 'registryctl federation status'";
+
     private ServiceFormatter() {}
 
     /** Returns the footer of an instance list: the revision, the instance counts, the responding node and any warnings. */
     public static String footer(ServiceInstances found) {
+        return footer(found, ", from " + source(found.header()) + age(found.header()));
+    }
+
+    /** Returns the footer for a read that named a cluster or requested failover. */
+    public static String footerWithCluster(ServiceInstances found) {
+        return footer(found, clusterAndAge(found.header()));
+    }
+
+    /** Returns the part of a footer that names the cluster, the responding node and the age, and warns of a stale mirror. */
+    public static String clusterAndAge(AnswerHeader header) {
+        return ", in cluster " + TerminalEscaper.escape(header.cluster()) + ", from " + header.nodeId()
+                + (header.isAgeUnknown() ? ", of UNKNOWN AGE" : age(header))
+                + (header.stale() ? "; " + STALE : "");
+    }
+
+    private static String age(AnswerHeader header) {
+        Duration age = header.age();
+        return age == null || header.isAgeUnknown() ? "" : ", at most " + HumanDuration.format(age) + " old";
+    }
+
+    private static String footer(ServiceInstances found, String origin) {
         StringBuilder line = new StringBuilder();
         line.append("revision ").append(found.header().revision());
         line.append(", ").append(found.instances().size()).append(" of ").append(found.total());
@@ -27,11 +51,7 @@ public final class ServiceFormatter {
         if (omitted > 0) {
             line.append(" (").append(omitted).append(omitted == 1 ? " more matches)" : " more match)");
         }
-        line.append(", from ").append(source(found.header()));
-        Duration age = found.header().age();
-        if (age != null && !found.header().isAgeUnknown()) {
-            line.append(", at most ").append(HumanDuration.format(age)).append(" old");
-        }
+        line.append(origin);
         if (found.spilledOver()) {
             line.append("; SPILLED OVER: too few healthy instances in the zone, so all zones are listed");
         }

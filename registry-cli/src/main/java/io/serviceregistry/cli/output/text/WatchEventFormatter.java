@@ -1,6 +1,8 @@
 package io.serviceregistry.cli.output.text;
 
 import io.serviceregistry.cli.output.ColorMode;
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.TerminalEscaper;
 import io.serviceregistry.client.EffectiveStatus;
 import io.serviceregistry.client.Endpoint;
 import io.serviceregistry.client.Instance;
@@ -8,9 +10,11 @@ import io.serviceregistry.client.InstanceChanges;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.InstanceKey;
 import io.serviceregistry.client.WatchedInstances;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the output of {@code watch} as human-readable text, with one line per instance or event. */
@@ -27,6 +31,14 @@ public final class WatchEventFormatter {
         lines.add("-- " + count + (count == 1 ? " instance" : " instances") + " at revision " + watched.revision()
                 + "; watching for changes");
         return lines;
+    }
+
+    /** Returns the line that names the cluster of a watch, with the age of its data. */
+    public static String cluster(String cluster, Optional<Duration> age, boolean stale) {
+        return "-- in cluster " + TerminalEscaper.escape(cluster)
+                + age.map(known -> ", at most " + HumanDuration.format(known) + " old")
+                        .orElse(", of UNKNOWN AGE")
+                + (stale ? "; " + ServiceFormatter.STALE : "");
     }
 
     /** Returns one line per change, preceded by the revision range if the changes were coalesced. */

@@ -1,0 +1,208 @@
+package io.serviceregistry.cli.command.federation;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.serviceregistry.cli.certs.CaBundle;
+import io.serviceregistry.cli.command.common.AtomicOutputFile;
+import io.serviceregistry.cli.command.common.CliCommand;
+import io.serviceregistry.cli.command.common.PagedListing;
+import io.serviceregistry.cli.federation.FederationInvitation;
+import io.serviceregistry.cli.federation.InvitationTokens;
+import io.serviceregistry.cli.outcome.CliException;
+import io.serviceregistry.cli.outcome.CliExitCode;
+import io.serviceregistry.cli.output.HumanDuration;
+import io.serviceregistry.cli.output.TerminalEscaper;
+import io.serviceregistry.cli.output.json.WriteResultJson;
+import io.serviceregistry.cli.text.GrpcAddress;
+import io.serviceregistry.client.AccessMode;
+import io.serviceregistry.client.ClientTls;
+import io.serviceregistry.client.Grant;
+import io.serviceregistry.client.GrantPage;
+import io.serviceregistry.client.GrantRequest;
+import io.serviceregistry.client.Identity;
+import io.serviceregistry.client.Member;
+import io.serviceregistry.client.ReadOptions;
+import io.serviceregistry.client.Rule;
+import io.serviceregistry.client.Token;
+import io.serviceregistry.client.Verb;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code federation invite} command, which runs against the exporting cluster and writes an invitation. */
+@Command(
+        name = "invite",
+        description = {
+            "Allow another cluster to mirror namespaces of this one.",
+            "Prints an invitation for 'federation connect', with the addresses and the CA of this cluster. If access"
+                    + " control is enforced, it also has a new token that may only discover the given services, so"
+                    + " keep it secret.",
+            "To rotate the token, repeat the command with the same NAME, and connect again."
+        })
+public final class FederationInviteCommand extends CliCommand {
+
+    @Parameters(
+            index = "0",
+            paramLabel = "NAME",
+            description = "Name of the invited cluster, which becomes part of the token's name.")
+    private String name = "";
+
+    @Option(
+            names = {"-n", "--namespace", "--ns"},
+            required = true,
+            split = RemoteLinkOptions.COMMA,
+            splitSynopsisLabel = ",",
+            paramLabel = "NAMESPACE",
+            description = "Namespace to export. Repeatable.")
+    private List<String> namespaces = List.of();
+
+    @Option(
+            names = "--service",
+            split = RemoteLinkOptions.COMMA,
+            splitSynopsisLabel = ",",
+            paramLabel = "PATTERN",
+            description = "Service to export from each namespace. May end in the wildcard *. Repeatable. Requires"
+                    + " access control. Default: all services.")
+    private List<String> services = List.of();
+
+    @Option(
+            names = "--advertise",
+            split = RemoteLinkOptions.COMMA,
+            splitSynopsisLabel = ",",
+            paramLabel = "HOST:PORT",
+            description =
+                    "gRPC addresses at which the invited cluster reaches this one. Default: those of the members.")
+    private List<String> advertised = List.of();
+
+    @Option(
+            names = "--overlap",
+            paramLabel = "DURATION",
+            description = "Time for which the tokens of earlier invitations for NAME stay valid. Default: 24h.")
+    private Duration overlap = Duration.ofHours(24);
+
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "Write the invitation to this file, readable only by you, instead of printing it.")
+    private @Nullable Path file;
+
+    @Option(names = "--force", description = "Overwrite the file if it exists.")
+    private boolean force;
+
+    @Override
+    protected void execute() {
+        InvitationTokens.checkName(name);
+        for (String namespace : namespaces) {
+            if (!namespace.matches("[A-Za-z0-9._-]+")) {
+                throw new IllegalArgumentException(
+                        "--namespace: '" + namespace + "' (expected: the name of a namespace, without a wildcard)");
+            }
+        }
+        if (namespaces.isEmpty()) {
+            throw new IllegalArgumentException("--namespace: none (expected: at least one)");
+        }
+        Identity caller = session.client().whoAmI();
+        if (caller.mode() == AccessMode.OPEN) {
+            inviteWithoutToken(caller);
+        } else {
+            inviteWithToken(caller);
+        }
+    }
+
+    private void inviteWithoutToken(Identity caller) {
+        if (!services.isEmpty()) {
+            throw new IllegalArgumentException("--service has no effect, because this cluster lets every caller"
+                    + " discover every service: enforce access control with 'access close', or omit the option");
+        }
+        deliver(invitation(caller, ""), null, () -> {});
+        session.noticeUnlessJson("The invitation has no token, because this cluster does not enforce access control.");
+    }
+
+    private void inviteWithToken(Identity caller) {
+        PagedListing<Grant> grants = PagedListing.fetchAll(
+                page -> session.client().listGrants(page, ReadOptions.linearizable()),
+                GrantPage::grants,
+                GrantPage::nextPageToken,
+                GrantPage::header);
+        InvitationTokens tokens = new InvitationTokens(name, grants.items());
+        Token token = tokens.generate();
+        GrantRequest grant = GrantRequest.of(token, rules()).withNote("federation link of " + name);
+        deliver(invitation(caller, token.text()), token.who(), () -> {
+            var unused = session.client().setGrant(grant);
+        });
+        session.noticeUnlessJson("Created " + token.who() + ", which may only discover the exported services.");
+        // Only now, so that a failure above leaves the running link untouched.
+        for (GrantRequest earlier : tokens.expireAfter(overlap, grants.header().registryTimeMillis())) {
+            var unused = session.client().setGrant(earlier);
+            session.noticeUnlessJson("The earlier " + earlier.who() + " expires in " + HumanDuration.format(overlap)
+                    + ": run 'federation connect' with the new invitation.");
+        }
+    }
+
+    private List<Rule> rules() {
+        List<String> patterns = services.isEmpty() ? List.of("*") : services;
+        return namespaces.stream()
+                .flatMap(namespace ->
+                        patterns.stream().map(service -> new Rule(Set.of(Verb.DISCOVER), namespace, service)))
+                .distinct()
+                .toList();
+    }
+
+    private FederationInvitation invitation(Identity caller, String token) {
+        List<String> addresses = advertised.isEmpty()
+                ? session.client().listMembers().members().stream()
+                        .map(Member::grpcAddress)
+                        .toList()
+                : advertised.stream()
+                        .map(address -> GrpcAddress.parse(address).toString())
+                        .toList();
+        ClientTls tls = session.credentialsResolver().forDefaultNodes().tls();
+        CaBundle ca =
+                tls == null ? CaBundle.EMPTY : tls.roots().map(CaBundle::read).orElse(CaBundle.EMPTY);
+        LinkWarnings.ifLoopback(session, addresses);
+        LinkWarnings.ifTokenIsUnencrypted(session, token, tls != null);
+        return new FederationInvitation(
+                caller.header().clusterId(),
+                addresses,
+                tls != null,
+                ca,
+                token,
+                namespaces.stream().distinct().toList());
+    }
+
+    /** Activates the token and outputs the invitation. A file is replaced only after its new token has become valid. */
+    private void deliver(FederationInvitation invitation, @Nullable String who, Runnable activate) {
+        ObjectNode content = invitation.json();
+        String text = (session.isJson() ? TerminalEscaper.json(content) : content.toPrettyString()) + '\n';
+        Path target = file;
+        if (target == null || target.toString().equals("-")) {
+            activate.run();
+            session.terminal().write(text.getBytes(StandardCharsets.UTF_8));
+            return;
+        }
+        try {
+            AtomicOutputFile.at(target, force).write(temporary -> {
+                Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+                activate.run();
+                return temporary;
+            });
+        } catch (IOException e) {
+            throw new CliException(CliExitCode.FAILED, "NOT_WRITTEN", target + " cannot be written: " + e);
+        }
+        session.print(
+                WriteResultJson.empty()
+                        .put("cluster", invitation.cluster())
+                        .put("who", who)
+                        .put("file", target.toString()),
+                "Wrote the invitation to " + target + ". Pass it to 'federation connect --invitation' in " + name
+                        + '.');
+    }
+}

@@ -1,0 +1,36 @@
+package io.serviceregistry.cli.command.federation;
+
+import io.serviceregistry.cli.command.common.CliInvocationContext;
+import io.serviceregistry.cli.text.GrpcAddress;
+import java.util.List;
+
+/** Warns about the settings of a link that are valid but rarely intended. The warnings go to standard error, also in JSON mode. */
+final class LinkWarnings {
+    private LinkWarnings() {}
+
+    static void ifLoopback(CliInvocationContext session, List<String> addresses) {
+        List<String> loopback =
+                addresses.stream().filter(LinkWarnings::isLoopback).toList();
+        if (!loopback.isEmpty()) {
+            session.terminal()
+                    .notice("Warning: only a cluster on the same machine can reach the loopback addresses "
+                            + String.join(", ", loopback) + ". Pass other addresses with --advertise.");
+        }
+    }
+
+    static void ifTokenIsUnencrypted(CliInvocationContext session, String token, boolean tls) {
+        if (!token.isEmpty() && !tls) {
+            session.terminal()
+                    .notice("Warning: the link does not use TLS, so anyone on the network between the clusters can"
+                            + " read its token.");
+        }
+    }
+
+    private static boolean isLoopback(String address) {
+        try {
+            return GrpcAddress.parse(address).isLoopback();
+        } catch (IllegalArgumentException e) {
+            return false; // the importing cluster validates the address
+        }
+    }
+}
