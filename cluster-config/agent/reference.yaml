@@ -99,6 +99,8 @@ services:
 #
 #   GET    /v1/services/SERVICE                    healthy instances, `revision`, `age_millis`, `connected`
 #   GET    /v1/services/SERVICE?after=REVISION     long poll: responds when the revision differs, or after &wait=30s (at most 5m)
+#   GET    /v1/services/SERVICE?cluster=NAME       the instances in a remote cluster; adds `cluster` and `stale`
+#   GET    /v1/services/SERVICE?failover=true      the same, from the first cluster with a healthy instance, or with N for failover=N
 #   GET    /v1/instances                           this agent's instances, with their source and status
 #   PUT    /v1/instances/SERVICE/ID                register: the body is an entry as above, without service, id and namespace
 #   DELETE /v1/instances/SERVICE/ID                drain, then deregister
