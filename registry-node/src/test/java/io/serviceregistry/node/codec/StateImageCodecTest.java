@@ -225,8 +225,8 @@ class StateImageCodecTest {
                             builder -> builder.getRequestBuilder()
                                     .getOutcomeBuilder()
                                     .getRejectedBuilder()
-                                    .setReason(1)),
-                    "Rejected: reason: 1 (expected: a known one)");
+                                    .setReason(11)),
+                    "Rejected: reason: 11 (expected: a known one)");
         }
 
         private static UnaryOperator<List<SnapshotRecord>> without(int index) {

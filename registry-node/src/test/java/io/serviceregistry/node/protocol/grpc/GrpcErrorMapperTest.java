@@ -6,15 +6,19 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FieldValidationException;
 import io.serviceregistry.node.api.error.InvalidPageTokenException;
 import io.serviceregistry.node.api.error.KeyValueDisabledException;
+import io.serviceregistry.node.api.error.NamespaceInUseException;
 import io.serviceregistry.node.api.error.NoSuchMemberException;
 import io.serviceregistry.node.api.error.NotFreshEnoughException;
 import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.error.RemoteCheckFailedException;
 import io.serviceregistry.node.api.error.RevisionInFutureException;
 import io.serviceregistry.node.api.error.TooManyWaitingReadsException;
+import io.serviceregistry.node.api.error.WrongClusterException;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.api.view.NoSuchInstanceException;
 import io.serviceregistry.node.core.access.Permissions;
@@ -25,12 +29,14 @@ import io.serviceregistry.node.core.command.RejectionReason;
 import io.serviceregistry.node.core.state.RegistryState;
 import io.serviceregistry.node.core.state.StateImage;
 import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.mirror.LinkFailure;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.common.ApiErrors.CallKind;
 import io.serviceregistry.node.replication.IndeterminateOutcomeException;
 import io.serviceregistry.node.replication.MembershipRejectedException;
 import io.serviceregistry.node.replication.NoQuorumException;
 import io.serviceregistry.node.replication.NotProposedException;
+import io.serviceregistry.node.testkit.RemoteSamples;
 import io.serviceregistry.node.watch.TooManyWatchesException;
 import io.serviceregistry.node.watch.WatchTooSlowException;
 import io.serviceregistry.proto.v1.ErrorReason;
@@ -38,6 +44,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -210,6 +217,11 @@ class GrpcErrorMapperTest {
                 new RevisionInFutureException(6, 5),
                 new NoQuorumException("nobody answers"),
                 new IndeterminateOutcomeException("the leader did not answer"),
+                ClusterNotMirroredException.unknownCluster("west"),
+                ClusterNotMirroredException.unknownNamespace("west", "shop"),
+                new WrongClusterException("shop", RemoteSamples.WEST, true),
+                new NamespaceInUseException("shop", Optional.empty()),
+                new RemoteCheckFailedException("west", new LinkFailure(LinkFailure.Kind.TLS, "another CA")),
                 new IllegalStateException("a bug")));
         for (RejectionReason rejection : RejectionReason.values()) {
             failures.add(new CommandRejectedException(POSITION, rejection, 1));
