@@ -5,6 +5,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
@@ -30,6 +31,7 @@ public final class ChangeSubscription {
     private long backlogBytes;
     private boolean resetPending;
     private boolean scheduled;
+    private List<CompletableFuture<Void>> flushes = new ArrayList<>();
 
     // Confined to the current delivery.
     private long resetRevision = -1;
@@ -47,6 +49,16 @@ public final class ChangeSubscription {
             clear(true);
         }
         schedule();
+    }
+
+    /** Returns a future that completes once the subscriber has processed the changes and the reset that are queued now. */
+    synchronized CompletableFuture<Void> flush() {
+        if (!scheduled && queue.isEmpty() && !resetPending) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> flushed = new CompletableFuture<>();
+        flushes.add(flushed);
+        return flushed;
     }
 
     void offer(List<ChangeSet> changes, CatalogView view) {
@@ -93,12 +105,25 @@ public final class ChangeSubscription {
         try {
             executor.execute(this::deliver);
         } catch (RejectedExecutionException e) {
-            unschedule(); // the node is stopping, or the next change schedules the delivery again
+            unschedule(takeFlushes()); // the node is stopping, or the next change schedules the delivery again
         }
     }
 
-    private synchronized void unschedule() {
-        scheduled = false;
+    /** Ends a delivery. Completes the flushes that preceded it, and also the later ones if nothing is left to deliver. */
+    private void unschedule(List<CompletableFuture<Void>> due) {
+        synchronized (this) {
+            scheduled = false;
+            if (queue.isEmpty() && !resetPending) {
+                due.addAll(takeFlushes());
+            }
+        }
+        due.forEach(flushed -> flushed.complete(null));
+    }
+
+    private synchronized List<CompletableFuture<Void>> takeFlushes() {
+        List<CompletableFuture<Void>> taken = flushes;
+        flushes = new ArrayList<>();
+        return taken;
     }
 
     /** Delivers one batch or reset. The next one is a new task, so that constant change does not starve the executor's other tasks. */
@@ -106,7 +131,9 @@ public final class ChangeSubscription {
         boolean reset;
         List<ChangeSet> changes;
         CatalogView view;
+        List<CompletableFuture<Void>> due;
         synchronized (this) {
+            due = takeFlushes();
             reset = resetPending || resetFailed;
             changes = queue;
             view = reset ? views.get() : Objects.requireNonNull(queuedView);
@@ -134,7 +161,7 @@ public final class ChangeSubscription {
                 throw fatal; // stops the node, unless the executor is a scheduler, which discards it
             }
         } finally {
-            unschedule();
+            unschedule(due);
             schedule();
         }
     }

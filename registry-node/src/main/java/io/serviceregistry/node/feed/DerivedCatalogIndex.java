@@ -65,6 +65,14 @@ public abstract class DerivedCatalogIndex<T> implements ChangeSubscriber {
         return reached.copy();
     }
 
+    /**
+     * Returns a future for the value after all changes that the feed has published so far. Use it instead of {@link #atLeast} for a mirror,
+     * whose revision can advance without a change, and can go back.
+     */
+    public final CompletableFuture<T> latest() {
+        return subscription().flush().thenCompose(flushed -> atLeast(0));
+    }
+
     /** Discards the value, and builds it again from the latest view. */
     public final void rebuild() {
         current = null;

@@ -9,12 +9,15 @@ import io.serviceregistry.node.core.catalog.CheckStatus;
 import io.serviceregistry.node.feed.TopicWaiters;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.protocol.common.RateLimitedLog;
+import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryNotifier;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogUpdater;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulNodeSynchronizer;
 import io.serviceregistry.node.protocol.consul.kv.ConsulKvStore;
+import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
 import io.serviceregistry.node.replication.ConsensusView;
 import io.serviceregistry.node.time.Clock;
@@ -65,6 +68,7 @@ public final class ConsulApiServer implements ProtocolServer {
     private final ScheduledExecutorService index;
     private final ConsulCatalogCache catalogs;
     private final BlockingQueryWaiters waiters;
+    private final ConsulDatacenters datacenters;
     private final ConsulNodeSynchronizer synchronizer;
     private final DeferredCheckOutputs outputs = new DeferredCheckOutputs();
     private final Optional<ConsulKvStore> store;
@@ -76,16 +80,25 @@ public final class ConsulApiServer implements ProtocolServer {
         this.node = node;
         this.index = scheduler("consul-index");
         this.catalogs = new ConsulCatalogCache(
-                node.operations().discovery().catalog(), config.protocol().namespace(), index);
+                node.operations().discovery().catalog(),
+                false,
+                config.protocol().namespace(),
+                index);
         this.waiters = new BlockingQueryWaiters(maxWaiting);
+        this.datacenters = new ConsulDatacenters(
+                new ConsulDatacenters.Datacenter(config.datacenter(), catalogs, waiters),
+                node.cluster().configuredId(),
+                node.operations(),
+                scheduler("consul-mirrors"),
+                node.clock());
         this.synchronizer =
                 new ConsulNodeSynchronizer(catalogs, node.operations().registrations(), node.consensus(), node.clock());
         this.store = node.operations().keys().isEnabled() ? Optional.of(newStore()) : Optional.empty();
         // The first matching operation wins. Writes come first, because the read agent/service/{id} also matches some
         // of their paths.
         this.routes =
-                new ConsulRoutes(Stream.concat(writes(), reads(maxWaiting)).toList(), config.datacenter());
-        node.admission().whenStopping(waiters::stop);
+                new ConsulRoutes(Stream.concat(writes(), reads(maxWaiting)).toList(), datacenters);
+        node.admission().whenStopping(datacenters::stop);
     }
 
     public HttpRoutes routes() {
@@ -95,15 +108,12 @@ public final class ConsulApiServer implements ProtocolServer {
     @Override
     public void start() {
         ConsulCatalogUpdater updater = new ConsulCatalogUpdater(
-                catalogs,
-                waiters,
-                synchronizer,
-                node.operations().registrations(),
-                node.consensus(),
-                index,
-                node.clock());
+                catalogs, synchronizer, node.operations().registrations(), node.consensus(), index, node.clock());
+        BlockingQueryNotifier notifier =
+                new BlockingQueryNotifier(catalogs, waiters, updater::update, index, node.clock());
         catalogs.start(() -> {
-            updater.onChange();
+            notifier.onChange();
+            datacenters.onLocalChange();
             store.ifPresent(ConsulKvStore::onCatalogChange);
         });
     }
@@ -127,7 +137,7 @@ public final class ConsulApiServer implements ProtocolServer {
         ConsulNodeHandler nodes = new ConsulNodeHandler(retrier, registrations, synchronizer);
         ConsulRegistrationHandler services = new ConsulRegistrationHandler(
                 retrier, registrations, nodes, config, new RateLimitedLog(LOG::warn, node.clock()));
-        ConsulCatalogHandler catalog = new ConsulCatalogHandler(retrier, services, nodes, config.datacenter(), store);
+        ConsulCatalogHandler catalog = new ConsulCatalogHandler(retrier, services, nodes, datacenters, store);
         ConsulHeartbeatHandler heartbeats = new ConsulHeartbeatHandler(retrier, registrations, nodes, outputs);
         ConsulMaintenanceHandler maintenance = new ConsulMaintenanceHandler(
                 retrier, registrations, node.operations().administration(), nodes);
@@ -169,11 +179,18 @@ public final class ConsulApiServer implements ProtocolServer {
                 () -> node.consensus().leaderId().isPresent(),
                 new ConsulServers(node.cluster()),
                 node.random());
-        ConsulCatalogQueries catalog = new ConsulCatalogQueries(
-                queries, jsonBuilder, new ConsulJsonRowCache(jsonBuilder), catalogs.namespace());
+        ConsulJsonRowCache rows = new ConsulJsonRowCache();
+        Function<ConsulRequest, ConsulCatalogQueries> catalog = call -> {
+            ConsulDatacenters.Datacenter datacenter = datacenters.select(call);
+            ConsulJsonBuilder format = new ConsulJsonBuilder(
+                    datacenter.name(), !datacenters.peer(call).isEmpty());
+            return new ConsulCatalogQueries(queries.in(datacenter), format, rows, catalogs.namespace());
+        };
+        ConsulFailoverQueries failover =
+                new ConsulFailoverQueries(node.operations().federation(), datacenters, queries, rows);
         ConsulAgentQueries agent = new ConsulAgentQueries(catalogs, lookups, jsonBuilder, waiters, outputs);
-        ConsulClusterQueries cluster =
-                new ConsulClusterQueries(node.operations().administration(), node.cluster(), catalogs, lookups, config);
+        ConsulClusterQueries cluster = new ConsulClusterQueries(
+                node.operations().administration(), node.cluster(), catalogs, datacenters, lookups, config);
         Stream<ConsulOperation> ofServices = Stream.of(
                 ConsulOperation.read("agent/services", agent::services),
                 ConsulOperation.read("agent/checks", agent::checks),
@@ -185,17 +202,28 @@ public final class ConsulApiServer implements ProtocolServer {
                 ConsulOperation.read("status/leader", cluster::leader),
                 ConsulOperation.read("status/peers", cluster::peers),
                 ConsulOperation.read("catalog/datacenters", cluster::datacenters),
-                ConsulOperation.read("catalog/services", catalog::services),
-                ConsulOperation.read("catalog/service/", catalog::service),
-                ConsulOperation.read("catalog/nodes", catalog::nodes),
-                ConsulOperation.read("catalog/node/", catalog::node),
-                ConsulOperation.read("catalog/node-services/", catalog::nodeServices),
-                ConsulOperation.read("catalog/connect/", catalog::connect),
-                ConsulOperation.read("health/connect/", catalog::connect),
-                ConsulOperation.read("health/service/", catalog::health),
-                ConsulOperation.read("health/checks/", catalog::checks),
-                ConsulOperation.read("health/node/", catalog::checksOfNode),
-                ConsulOperation.read("health/state/", catalog::checksInState));
+                ConsulOperation.read(ConsulFailoverQueries.PATH, failover::execute),
+                ConsulOperation.read(
+                        "catalog/services", call -> catalog.apply(call).services(call)),
+                ConsulOperation.read(
+                        "catalog/service/", call -> catalog.apply(call).service(call)),
+                ConsulOperation.read(
+                        "catalog/nodes", call -> catalog.apply(call).nodes(call)),
+                ConsulOperation.read(
+                        "catalog/node/", call -> catalog.apply(call).node(call)),
+                ConsulOperation.read(
+                        "catalog/node-services/", call -> catalog.apply(call).nodeServices(call)),
+                ConsulOperation.read(
+                        "catalog/connect/", call -> catalog.apply(call).connect(call)),
+                ConsulOperation.read(
+                        "health/connect/", call -> catalog.apply(call).connect(call)),
+                ConsulOperation.read(
+                        "health/service/", call -> catalog.apply(call).health(call)),
+                ConsulOperation.read(
+                        "health/checks/", call -> catalog.apply(call).checks(call)),
+                ConsulOperation.read("health/node/", call -> catalog.apply(call).checksOfNode(call)),
+                ConsulOperation.read(
+                        "health/state/", call -> catalog.apply(call).checksInState(call)));
         return Stream.concat(ofServices, kv(queries).operations());
     }
 

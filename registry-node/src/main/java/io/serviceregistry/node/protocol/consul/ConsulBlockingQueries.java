@@ -18,7 +18,10 @@ import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryTopic;
 import io.serviceregistry.node.protocol.consul.catalog.BlockingQueryWaiters;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
+import io.serviceregistry.node.protocol.consul.catalog.MirrorQueryIndex;
 import io.serviceregistry.node.protocol.consul.model.ConsulReadOptions;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
@@ -37,7 +40,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.StreamSupport;
 
 /**
- * Implements the consistency modes, blocking and response headers of all Consul reads that return an index. Thread-safe and non-blocking.
+ * Implements the consistency modes, blocking and response headers of all Consul reads that return an index, for one datacenter. Thread-safe
+ * and non-blocking.
  */
 record ConsulBlockingQueries(
         ConsulCatalogCache catalogs,
@@ -47,7 +51,19 @@ record ConsulBlockingQueries(
         ConsulServers servers,
         RandomGenerator random) {
     private static final Duration NAMES_READ_TIMEOUT = Duration.ofSeconds(1);
-    private static final List<String> FILTER_PARAMETERS = List.of("tag", "passing", "node-meta", "filter");
+    private static final List<String> FILTER_PARAMETERS = List.of("tag", "passing", "node-meta", "filter", "peer");
+
+    /**
+     * How long a query waits if its index is ahead of a mirror. Without a wait, a client that alternates between nodes would poll in a tight
+     * loop while the mirror of one node lags.
+     */
+    private static final long MIRROR_AHEAD_WAIT_MILLIS = 1_000;
+
+    /** Returns the same queries on the catalog of a datacenter. */
+    ConsulBlockingQueries in(ConsulDatacenters.Datacenter datacenter) {
+        return new ConsulBlockingQueries(
+                datacenter.catalogs(), datacenter.waiters(), responses, hasLeader, servers, random);
+    }
 
     /**
      * Runs a read whose response is shared between callers. The result may depend only on the path, the filter parameters and the caller's
@@ -121,6 +137,9 @@ record ConsulBlockingQueries(
     CompletableFuture<AuthorizedConsulCatalog> await(
             ConsulRequest call, BlockingQueryTopic topic, RequiredPermission... needs) {
         ConsulReadOptions options = ConsulReadOptions.of(call);
+        if (catalogs.isMirrored()) {
+            return awaitMirror(call, topic, options, needs);
+        }
         long requestedIndex = options.index();
         return read(call, topic, needs)
                 .thenCompose(authorized ->
@@ -142,6 +161,30 @@ record ConsulBlockingQueries(
                 });
     }
 
+    private CompletableFuture<AuthorizedConsulCatalog> awaitMirror(
+            ConsulRequest call, BlockingQueryTopic topic, ConsulReadOptions options, RequiredPermission... needs) {
+        return read(call, topic, needs).thenCompose(authorized -> {
+            ConsulCatalog catalog = authorized.catalog();
+            MirrorQueryIndex known = MirrorQueryIndex.fromHeader(options.index(), catalog);
+            boolean ahead = known.index()
+                    > BlockingQueryTopic.indexOf(authorized.readView().state().revision());
+            if (!ahead
+                    && (topic.unchangedSince(catalog) > known.index()
+                            || !known.equals(MirrorQueryIndex.of(known.index(), topic, authorized)))) {
+                return completedFuture(authorized);
+            }
+            CompletableFuture<Void> change = waiters.add(
+                    call.caller().address(),
+                    topic,
+                    known.index(),
+                    catalog.build().number(),
+                    catalogs::findCurrent);
+            long waitMillis = options.jitteredWaitMillis(random);
+            return call.awaitWithTimeout(ahead ? Math.min(waitMillis, MIRROR_AHEAD_WAIT_MILLIS) : waitMillis, change)
+                    .thenCompose(woken -> read(call, topic, needs));
+        });
+    }
+
     ResponseHeadersBuilder headers(
             HttpStatus status,
             ConsulRequest call,
@@ -149,7 +192,7 @@ record ConsulBlockingQueries(
             AuthorizedConsulCatalog authorized,
             long index) {
         long shown = authorized.readView().permissions().allows(RequiredPermission.ANY_GRANT)
-                ? BlockingQueryTopic.toHeader(index, authorized)
+                ? indexHeader(topic, authorized, index)
                 : 1;
         ResponseHeadersBuilder headers =
                 ConsulReadOptions.headers(status, call, authorized.readView(), shown, hasLeader.getAsBoolean());
@@ -157,6 +200,12 @@ record ConsulBlockingQueries(
             headers.add("X-Consul-Results-Filtered-By-ACLs", "true");
         }
         return headers;
+    }
+
+    private long indexHeader(BlockingQueryTopic topic, AuthorizedConsulCatalog authorized, long index) {
+        return catalogs.isMirrored()
+                ? MirrorQueryIndex.of(index, topic, authorized).toHeader(authorized.catalog())
+                : BlockingQueryTopic.toHeader(index, authorized);
     }
 
     private ResponseHeaders jsonHeaders(
@@ -173,7 +222,8 @@ record ConsulBlockingQueries(
         // Spring's health indicator lists the service names, and reports a healthy application as unhealthy on an
         // error, so this read falls back to the local state.
         boolean allowStale = topic.equals(BlockingQueryTopic.NAMES) && !call.has("consistent");
-        if (call.has("stale")
+        if (catalogs.isMirrored()
+                || call.has("stale")
                 || topic.equals(BlockingQueryTopic.NOTHING)
                 || (allowStale && !hasLeader.getAsBoolean())) {
             return catalogs.read(caller, ReadConsistencyParameters.LOCAL, needs);
@@ -194,7 +244,7 @@ record ConsulBlockingQueries(
     private String cacheKey(ConsulRequest call, AuthorizedConsulCatalog authorized) {
         return new String(
                 ConsulResponses.bytes(List.of(
-                        catalogs.generation(),
+                        authorized.catalog().build().number(),
                         servers.version(),
                         call.route(),
                         call.name(),

@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.kv.ConsulKvStore;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulCheckDefinition;
@@ -29,7 +30,7 @@ record ConsulCatalogHandler(
         ConsulWriteRetrier retrier,
         ConsulRegistrationHandler services,
         ConsulNodeHandler nodes,
-        String datacenter,
+        ConsulDatacenters datacenters,
         Optional<ConsulKvStore> store) {
 
     private static final String NODE_CHECKS = "";
@@ -185,7 +186,7 @@ record ConsulCatalogHandler(
     }
 
     private String nodeName(ConsulJsonObject body) {
-        ConsulRoutes.requireDatacenter(body.text("Datacenter"), datacenter);
+        datacenters.requireLocal(body.text("Datacenter"));
         if (body.text("Node").isEmpty()) {
             throw ConsulApiException.invalid("Must provide node: set Node");
         }

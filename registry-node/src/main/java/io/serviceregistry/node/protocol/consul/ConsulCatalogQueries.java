@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 /** Serves the reads of Consul's {@code /v1/catalog} and {@code /v1/health} endpoints. */
 public record ConsulCatalogQueries(
         ConsulBlockingQueries queries, ConsulJsonBuilder jsonBuilder, ConsulJsonRowCache rowCache, String namespace) {
-    /** The name of the service that represents Consul's own servers. Every unfiltered list of services includes it. */
+    /** The name of the service that represents Consul's own servers. Every unfiltered list of local services includes it. */
     public static final String CONSUL_SERVICE = ConsulOriginFields.SERVER_SERVICE;
 
     /**
@@ -97,6 +97,7 @@ public record ConsulCatalogQueries(
                 .toList();
         return ofService(call, ConsulFilterParser.CHECK_SELECTORS, RowType.CHECKS, row -> row.nodeCheckId() == null)
                 .exceptionallyCompose(failure -> ApiErrors.cause(failure) instanceof AuthorizationException
+                                && !queries.catalogs().isMirrored()
                         ? queries.respondUnshared(
                                 call,
                                 new BlockingQueryTopic(BlockingQueryTopic.Kind.SERVICE, call.name()),
@@ -112,6 +113,7 @@ public record ConsulCatalogQueries(
                 new BlockingQueryTopic(BlockingQueryTopic.Kind.NODE, call.name()),
                 authorized -> ConsulResponses.Rows.of(ConsulJsonBuilder.checks(onNode(authorized, call.name()).stream()
                                 .sorted(Comparator.comparing(listing -> !listing.isNodeRecord())))
+                        .map(jsonBuilder::withPeer)
                         .filter(filter)));
     }
 
@@ -226,7 +228,7 @@ public record ConsulCatalogQueries(
         BiPredicate<List<String>, ConsulInstanceData.Node> selection = selection(call);
         Set<List<String>> nodeChecks = new HashSet<>();
         return instances
-                .map(instance -> rowCache.of(authorized.catalog(), instance, shape))
+                .map(instance -> rowCache.of(jsonBuilder, authorized.catalog(), instance, shape))
                 .filter(instance -> selection.test(instance.tags(), instance.node()))
                 .mapMulti((instance, rows) -> instance.rows().forEach(row -> {
                     if (row.nodeCheckId() == null
@@ -254,8 +256,8 @@ public record ConsulCatalogQueries(
      * Returns the permission required for the requested service. An invalid service name matches nothing and must not appear in the report
      * of missing permissions, so it requires the verb on any service of the namespace instead.
      */
-    private RequiredPermission permission(AccessVerb verb, ConsulRequest call) {
-        String service = ConsulServiceNames.toRegistry(call.name());
+    static RequiredPermission permission(AccessVerb verb, String namespace, String name) {
+        String service = ConsulServiceNames.toRegistry(name);
         return RequiredPermission.of(
                 verb,
                 service.matches("[\\w.-]{1,255}")
@@ -263,8 +265,13 @@ public record ConsulCatalogQueries(
                         : AccessScope.anyServiceIn(namespace));
     }
 
+    private RequiredPermission permission(AccessVerb verb, ConsulRequest call) {
+        return permission(verb, namespace, call.name());
+    }
+
     private static Map<String, Set<String>> names(AuthorizedConsulCatalog authorized) {
-        Map<String, Set<String>> names = new TreeMap<>(Map.of(CONSUL_SERVICE, Set.of()));
+        Map<String, Set<String>> names =
+                new TreeMap<>(authorized.readView().origin().isLocal() ? Map.of(CONSUL_SERVICE, Set.of()) : Map.of());
         authorized
                 .catalog()
                 .names()

@@ -17,11 +17,11 @@ import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.protocol.common.ApiErrors;
 import io.serviceregistry.node.protocol.consul.catalog.AuthorizedConsulCatalog;
 import io.serviceregistry.node.protocol.consul.catalog.ConsulCatalogCache;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
 import io.serviceregistry.node.protocol.consul.model.StoredConsulNode;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +33,7 @@ record ConsulClusterQueries(
         AdminOperations administration,
         ClusterTopology cluster,
         ConsulCatalogCache catalogs,
+        ConsulDatacenters datacenters,
         ConsulResponses responses,
         ConsulConfig config) {
     private static final int ALIVE = 1;
@@ -67,7 +68,7 @@ record ConsulClusterQueries(
     }
 
     CompletableFuture<HttpResponse> datacenters(ConsulRequest call) {
-        return withStatus(call, status -> List.of(config.datacenter()));
+        return withStatus(call, status -> datacenters.names());
     }
 
     /**

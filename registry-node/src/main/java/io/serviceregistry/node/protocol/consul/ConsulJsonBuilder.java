@@ -17,9 +17,22 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Builds the JSON objects of Consul API responses. Arrays and maps are never {@code null}. */
-public record ConsulJsonBuilder(String datacenter) {
+/**
+ * Builds the JSON objects of Consul API responses. Arrays and maps are never {@code null}.
+ *
+ * @param peer true if the request selected the datacenter as a peer, so that nodes, services and checks have a {@code PeerName}
+ */
+public record ConsulJsonBuilder(String datacenter, boolean peer) {
     private static final JsonMapper JSON = new JsonMapper();
+
+    public ConsulJsonBuilder(String datacenter) {
+        this(datacenter, false);
+    }
+
+    /** Adds the {@code PeerName} to a node, service or check, if there is one. */
+    ObjectNode withPeer(ObjectNode json) {
+        return peer ? json.put("PeerName", datacenter) : json;
+    }
 
     public static ObjectNode object() {
         return JSON.createObjectNode();
@@ -36,7 +49,7 @@ public record ConsulJsonBuilder(String datacenter) {
         ObjectNode tagged =
                 json.putObject("TaggedAddresses").put("lan", node.address()).put("wan", node.address());
         node.taggedAddresses().forEach(tagged::put);
-        node.meta().forEach(json.putObject("Meta")::put);
+        node.meta().forEach(withPeer(json).putObject("Meta")::put);
         StoredConsulNode stored = listing.storedNode();
         return stored == null ? json.put("CreateIndex", 1).put("ModifyIndex", 1) : withIndexes(json, stored.record());
     }
@@ -49,7 +62,7 @@ public record ConsulJsonBuilder(String datacenter) {
     }
 
     ObjectNode service(ConsulCatalog catalog, ConsulInstance listing) {
-        return withIndexes(definition(catalog, listing).put("Datacenter", datacenter), listing);
+        return withIndexes(withPeer(definition(catalog, listing)).put("Datacenter", datacenter), listing);
     }
 
     /** Returns a service definition in the form that {@code catalog/register} accepts. */
@@ -87,7 +100,7 @@ public record ConsulJsonBuilder(String datacenter) {
         ObjectNode json = object();
         json.set("Node", node(listing));
         json.set("Service", service(catalog, listing));
-        checks(Stream.of(listing)).forEach(json.putArray("Checks")::add);
+        checks(Stream.of(listing)).map(this::withPeer).forEach(json.putArray("Checks")::add);
         return json;
     }
 

@@ -64,26 +64,22 @@ final class ConsulJsonRowCache {
     }
 
     /** The cache key. The {@link ConsulWeights} of an instance depend on whether any weight in its service is not a multiple of 100. */
-    private record Key(InstanceKey instance, RowType type, boolean fineWeights) {}
+    private record Key(ConsulJsonBuilder format, InstanceKey instance, RowType type, boolean fineWeights) {}
 
-    private final ConsulJsonBuilder jsonBuilder;
     private final InstanceEncodingCache<Key, EncodedInstance> cache = new InstanceEncodingCache<>(
             Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR), EncodedInstance::bytes);
 
-    ConsulJsonRowCache(ConsulJsonBuilder jsonBuilder) {
-        this.jsonBuilder = jsonBuilder;
-    }
-
     /** Returns the encoded rows of an instance, which must come from the catalog's view. */
-    EncodedInstance of(ConsulCatalog catalog, InstanceView instance, RowType type) {
+    EncodedInstance of(ConsulJsonBuilder jsonBuilder, ConsulCatalog catalog, InstanceView instance, RowType type) {
         InstanceKey key = instance.instance().key();
         return cache.get(
-                new Key(key, type, catalog.hasFineWeights(key.service())),
+                new Key(jsonBuilder, key, type, catalog.hasFineWeights(key.service())),
                 instance,
-                changed -> encode(catalog, catalog.listing(changed), type));
+                changed -> encode(jsonBuilder, catalog, catalog.listing(changed), type));
     }
 
-    private EncodedInstance encode(ConsulCatalog catalog, ConsulInstance listing, RowType type) {
+    private static EncodedInstance encode(
+            ConsulJsonBuilder jsonBuilder, ConsulCatalog catalog, ConsulInstance listing, RowType type) {
         List<Row> rows = switch (type) {
             case CATALOG ->
                 List.of(new Row(
@@ -93,7 +89,7 @@ final class ConsulJsonRowCache {
             case CHECKS ->
                 listing.checks().stream()
                         .map(check -> new Row(
-                                ConsulResponses.bytes(ConsulJsonBuilder.check(listing, check)),
+                                ConsulResponses.bytes(jsonBuilder.withPeer(ConsulJsonBuilder.check(listing, check))),
                                 check.status(),
                                 check.ofNode() ? check.label().id() : null))
                         .toList();

@@ -46,7 +46,19 @@ record ConsulOperation(Methods methods, String path, Function<ConsulRequest, Com
         return path.endsWith("/");
     }
 
+    /** Returns true if the endpoint can read from the mirror of a remote cluster. */
+    boolean readsMirrors() {
+        return methods == Methods.GET
+                && (path.startsWith("catalog/")
+                        || path.startsWith("health/")
+                        || path.equals(ConsulFailoverQueries.PATH));
+    }
+
     boolean matches(String requested) {
+        if (path.equals(ConsulFailoverQueries.PATH)) { // the other endpoints below this path manage stored queries
+            return requested.startsWith(path)
+                    && requested.substring(path.length()).endsWith(ConsulFailoverQueries.PATH_SUFFIX);
+        }
         return hasNameParameter() ? (requested + '/').startsWith(path) : requested.equals(path);
     }
 

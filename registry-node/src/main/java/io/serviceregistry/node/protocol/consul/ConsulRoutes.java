@@ -12,6 +12,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.config.value.MessageEscaper;
+import io.serviceregistry.node.protocol.consul.catalog.ConsulDatacenters;
 import io.serviceregistry.node.protocol.consul.model.ConsulApiException;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulRequest;
@@ -31,7 +32,7 @@ import java.util.regex.Pattern;
  * address, unless the header {@code X-Registry-Node} or the path prefix {@code /_node/NAME} sets one, which is necessary behind NAT or an
  * untrusted proxy.
  */
-record ConsulRoutes(List<ConsulOperation> operations, String datacenter) implements HttpRoutes {
+record ConsulRoutes(List<ConsulOperation> operations, ConsulDatacenters datacenters) implements HttpRoutes {
     /**
      * The path prefixes below {@code /v1/} that are reserved for the Consul API, whether supported or not. {@code /v1/status} itself
      * belongs to the REST API.
@@ -73,15 +74,6 @@ record ConsulRoutes(List<ConsulOperation> operations, String datacenter) impleme
         return PATH.matcher(path).replaceFirst("$2");
     }
 
-    static void requireDatacenter(String requested, String local) {
-        if (!requested.isEmpty() && !requested.equalsIgnoreCase(local)) {
-            throw new ConsulApiException(
-                    500,
-                    "No path to datacenter " + MessageEscaper.quote(requested) + ": this is " + local
-                            + " (consul.datacenter)");
-        }
-    }
-
     private CompletableFuture<HttpResponse> serve(ServiceRequestContext context, AggregatedHttpRequest request) {
         Matcher parts = PATH.matcher(RawRequestPath.unescape(context.rawPath()));
         if (!parts.matches()) {
@@ -117,7 +109,7 @@ record ConsulRoutes(List<ConsulOperation> operations, String datacenter) impleme
                 : RawRequestPath.decodeSegment(parts.group(1));
         ConsulRequest call =
                 new ConsulRequest(context, request, query, caller, node(node, caller), operation.path(), name);
-        requireLocalTarget(call);
+        requireSupportedTarget(operation, call);
         return operation.handler().apply(call);
     }
 
@@ -148,9 +140,16 @@ record ConsulRoutes(List<ConsulOperation> operations, String datacenter) impleme
         return new ConsulInstanceData.Node(name.isEmpty() ? address : name, address, Map.of());
     }
 
-    private void requireLocalTarget(ConsulRequest call) {
-        requireDatacenter(call.parameter("dc"), datacenter);
-        for (String parameter : List.of("ns", "partition", "peer")) {
+    private void requireSupportedTarget(ConsulOperation operation, ConsulRequest call) {
+        if (operation.method() == HttpMethod.GET && operation.path().startsWith("agent/")) {
+            datacenters.requireKnown(call.parameter("dc")); // as in Consul, these reads always describe the local agent
+        } else if (!operation.readsMirrors()) {
+            datacenters.requireLocal(call.parameter("dc"));
+        }
+        if (!operation.readsMirrors() && !datacenters.peer(call).isEmpty()) {
+            throw ConsulApiException.invalid("?peer is supported only for catalog, health and query reads: omit it");
+        }
+        for (String parameter : List.of("ns", "partition")) {
             if (!call.parameters(parameter).stream().allMatch("default"::equals)) {
                 throw ConsulApiException.invalid('?' + parameter + " is not supported by this registry: omit it");
             }

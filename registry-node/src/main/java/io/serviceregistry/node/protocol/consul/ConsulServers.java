@@ -19,9 +19,13 @@ import java.util.stream.Stream;
 /** Presents the members of the cluster as the instances of the service {@code consul}, each on the Consul node that has the member's id. */
 record ConsulServers(ClusterTopology cluster) {
 
-    /** Returns the instances that the caller may discover. A node that has not caught up returns none, so that it never seems to know the catalog. */
+    /**
+     * Returns the instances that the caller may discover. A node that has not caught up returns none, so that it never seems to know the
+     * catalog. The members of a remote cluster are unknown.
+     */
     Stream<InstanceView> instances(AuthorizedConsulCatalog authorized) {
         return authorized.mayDiscover(ConsulOriginFields.SERVER_SERVICE)
+                        && authorized.readView().origin().isLocal()
                         && !authorized.readView().isAgeUnknown()
                 ? cluster.members().stream()
                         .map(member -> instance(authorized.catalog().namespace(), member))

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class ConsulJsonRowCacheTest {
     private final StateMachineDriver registry = StateMachineDriver.started();
-    private final ConsulJsonRowCache rows = new ConsulJsonRowCache(new ConsulJsonBuilder("dc1"));
+    private final ConsulJsonRowCache rows = new ConsulJsonRowCache();
 
     @ParameterizedTest
     @EnumSource
@@ -36,7 +36,7 @@ class ConsulJsonRowCacheTest {
     private List<EncodedInstance> encode(RowType shape) {
         ConsulCatalog catalog = ConsulCatalog.of("default", new CatalogView(registry.image()));
         return catalog.instancesOf("web")
-                .map(instance -> rows.of(catalog, instance, shape))
+                .map(instance -> rows.of(new ConsulJsonBuilder("dc1"), catalog, instance, shape))
                 .toList();
     }
 }

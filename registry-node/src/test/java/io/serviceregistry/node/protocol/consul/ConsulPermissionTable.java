@@ -55,6 +55,7 @@ public final class ConsulPermissionTable {
             DISCOVER  GET health/checks/a
             DISCOVER  GET health/node/a
             DISCOVER  GET health/state/any
+            DISCOVER  GET query/a/execute
             KV_READ   GET kv/a
             KV_WRITE  PUT kv/a
             KV_WRITE  DELETE kv/a

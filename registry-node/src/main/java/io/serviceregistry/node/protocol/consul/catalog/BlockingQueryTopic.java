@@ -66,7 +66,8 @@ public record BlockingQueryTopic(Kind kind, String name) {
      */
     public long unchangedSince(ConsulCatalog catalog) {
         ConsulCatalog.ChangeRevisions revisions = catalog.changeRevisions();
-        long grantsRevision = catalog.view().permissionsRevision();
+        // The revision of the local grants is not comparable with those of a mirror; see MirrorQueryIndex.
+        long grantsRevision = catalog.build().mirrored() ? 0 : catalog.view().permissionsRevision();
         return indexOf(
                 switch (kind) {
                     case SERVICE ->

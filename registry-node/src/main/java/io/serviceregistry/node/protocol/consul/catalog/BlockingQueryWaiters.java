@@ -17,9 +17,11 @@ import java.util.function.Supplier;
  * together. Thread-safe.
  */
 public final class BlockingQueryWaiters {
-    private record WaitKey(BlockingQueryTopic topic, long index) {
+    private record WaitKey(BlockingQueryTopic topic, long index, long mirrorBuild) {
         boolean hasChanged(ConsulCatalog catalog) {
-            return topic.unchangedSince(catalog) > index;
+            // After a mirror is reset, its revisions do not show what has changed.
+            return (catalog.build().mirrored() && catalog.build().number() != mirrorBuild)
+                    || topic.unchangedSince(catalog) > index;
         }
     }
 
@@ -27,11 +29,22 @@ public final class BlockingQueryWaiters {
     private final FairSlotPool<CompletableFuture<Void>> slots;
     private final Map<WaitKey, Set<CompletableFuture<Void>>> waiting = new HashMap<>();
     private long checkedRevision = -1;
+    private long checkedBuild;
     private boolean stopped;
 
     public BlockingQueryWaiters(int max) {
         this.max = max;
         this.slots = new FairSlotPool<>(max, displaced -> displaced.completeExceptionally(limitExceeded()));
+    }
+
+    private BlockingQueryWaiters(BlockingQueryWaiters other) {
+        this.max = other.max;
+        this.slots = other.slots;
+    }
+
+    /** Returns the waiters for another catalog, which count against the same limit. */
+    BlockingQueryWaiters sibling() {
+        return new BlockingQueryWaiters(this);
     }
 
     /**
@@ -41,7 +54,17 @@ public final class BlockingQueryWaiters {
      */
     public CompletableFuture<Void> add(
             String caller, BlockingQueryTopic topic, long index, Supplier<Optional<ConsulCatalog>> current) {
-        WaitKey wait = new WaitKey(topic, index);
+        return add(caller, topic, index, 0, current);
+    }
+
+    /** Like the other {@code add}, for a mirror. The future also completes when the catalog is no longer of the given build. */
+    public CompletableFuture<Void> add(
+            String caller,
+            BlockingQueryTopic topic,
+            long index,
+            long mirrorBuild,
+            Supplier<Optional<ConsulCatalog>> current) {
+        WaitKey wait = new WaitKey(topic, index, mirrorBuild);
         CompletableFuture<Void> woken = new CompletableFuture<>();
         if (!slots.tryAdd(caller, woken)) {
             throw limitExceeded();
@@ -68,7 +91,7 @@ public final class BlockingQueryWaiters {
     }
 
     void wake(ConsulCatalog catalog) {
-        keysToCheck(catalog.revision()).stream()
+        keysToCheck(catalog.build().number(), catalog.revision()).stream()
                 .filter(wait -> wait.hasChanged(catalog))
                 .forEach(this::complete);
     }
@@ -93,8 +116,9 @@ public final class BlockingQueryWaiters {
         waitersFor(wait).forEach(woken -> woken.complete(null));
     }
 
-    private synchronized List<WaitKey> keysToCheck(long revision) {
-        boolean changed = revision != checkedRevision;
+    private synchronized List<WaitKey> keysToCheck(long build, long revision) {
+        boolean changed = build != checkedBuild || revision != checkedRevision;
+        checkedBuild = build;
         checkedRevision = revision;
         return changed ? all() : List.of();
     }

@@ -10,6 +10,7 @@ import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
 import io.serviceregistry.node.protocol.consul.model.ConsulInstance;
+import io.serviceregistry.node.protocol.consul.model.ConsulInstanceData;
 import io.serviceregistry.node.protocol.consul.model.ConsulServiceNames;
 import io.serviceregistry.node.protocol.consul.model.ConsulWeights;
 import io.serviceregistry.node.protocol.consul.model.NodeHealthCheck;
@@ -35,6 +36,7 @@ import org.pcollections.TreePSet;
  */
 public record ConsulCatalog(
         String namespace,
+        Build build,
         CatalogView view,
         ConsulCatalogIndexes indexes,
         ChangeRevisions changeRevisions,
@@ -61,11 +63,24 @@ public record ConsulCatalog(
         }
     }
 
-    /** Builds a catalog by indexing all instances of the namespace. */
+    /**
+     * The full build from which a catalog is derived. The revisions of different builds need not be comparable.
+     *
+     * @param number unique among the builds of all catalogs in this process
+     * @param mirrored true if the catalog is that of a remote cluster
+     */
+    public record Build(long number, boolean mirrored) {}
+
+    /** Builds a local catalog by indexing all instances of the namespace. */
     public static ConsulCatalog of(String namespace, CatalogView view) {
+        return of(namespace, new Build(0, false), view);
+    }
+
+    static ConsulCatalog of(String namespace, Build build, CatalogView view) {
         long now = StateVersion.of(view).revision();
         ConsulCatalog catalog = new ConsulCatalog(
                 namespace,
+                build,
                 view,
                 ConsulCatalogIndexes.EMPTY,
                 new ChangeRevisions(now, now, now, TreePMap.empty()),
@@ -84,7 +99,8 @@ public record ConsulCatalog(
      * a client.
      */
     ConsulCatalog withChanges(List<ChangeSet> sets, CatalogView later) {
-        ConsulCatalog catalog = new ConsulCatalog(namespace, later, indexes, changeRevisions, storedNodes, unsynced);
+        ConsulCatalog catalog =
+                new ConsulCatalog(namespace, build, later, indexes, changeRevisions, storedNodes, unsynced);
         for (ChangeSet set : sets) {
             for (InstanceChange change : set.changes()) {
                 catalog = catalog.apply(change.before(), change.after(), set.revision());
@@ -138,7 +154,7 @@ public record ConsulCatalog(
 
     /** Returns an instance together with its stored node. */
     public ConsulInstance listing(InstanceView instance) {
-        ConsulInstance listing = ConsulInstance.of(instance);
+        ConsulInstance listing = withoutNode(instance);
         StoredConsulNode node = listing.followsNode() ? storedNodes.get(listing.node()) : null;
         return node == null ? listing : new ConsulInstance(instance, listing.document(), node);
     }
@@ -207,6 +223,7 @@ public record ConsulCatalog(
         ChangeRevisions revisions = next.changeRevisions;
         return new ConsulCatalog(
                 namespace,
+                build,
                 view,
                 next.indexes,
                 registered
@@ -226,7 +243,16 @@ public record ConsulCatalog(
         if (ConsulOriginFields.isNodeRecord(instance.instance().spec(), namespace)) {
             return StoredConsulNode.of(instance).listing();
         }
-        return instance.instance().key().service().namespace().equals(namespace) ? ConsulInstance.of(instance) : null;
+        return instance.instance().key().service().namespace().equals(namespace) ? withoutNode(instance) : null;
+    }
+
+    private ConsulInstance withoutNode(InstanceView instance) {
+        return build.mirrored()
+                ? new ConsulInstance(
+                        instance,
+                        ConsulInstanceData.ofMirrored(instance.instance().spec()),
+                        null)
+                : ConsulInstance.of(instance);
     }
 
     private ConsulCatalog withStoredNode(String name, @Nullable StoredConsulNode node, long revision) {
@@ -241,6 +267,7 @@ public record ConsulCatalog(
         boolean gone = node == null && indexes.byNode().get(name).isEmpty();
         return new ConsulCatalog(
                 namespace,
+                build,
                 view,
                 indexes,
                 changeRevisions.ofNode(name, gone, false, revision),
@@ -264,6 +291,6 @@ public record ConsulCatalog(
         ChangeRevisions revisions = listing.isNodeRecord()
                 ? changeRevisions
                 : changeRevisions.ofNode(node, nodeIsGone, !next.hasService(listing.name()), revision);
-        return new ConsulCatalog(namespace, view, next, revisions, storedNodes, unsynced);
+        return new ConsulCatalog(namespace, build, view, next, revisions, storedNodes, unsynced);
     }
 }

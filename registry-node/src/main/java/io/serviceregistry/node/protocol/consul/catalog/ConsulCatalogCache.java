@@ -18,23 +18,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * Keeps this node's {@link ConsulCatalog} up to date on one thread, and returns it to requests that pass admission control. Thread-safe and
- * non-blocking.
+ * Keeps the {@link ConsulCatalog} of the local cluster or of a mirror up to date on one thread, and returns it to requests that pass
+ * admission control. Thread-safe and non-blocking.
  */
 public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog> {
 
+    private static final AtomicLong BUILDS = new AtomicLong();
+
     private final CatalogReadSource source;
+    private final boolean mirrored;
     private final String namespace;
     private final AtomicInteger generation = new AtomicInteger();
     private final AtomicBoolean wasAvailable = new AtomicBoolean(true);
     private volatile Runnable listener = () -> {};
 
-    public ConsulCatalogCache(CatalogReadSource source, String namespace, Executor thread) {
+    public ConsulCatalogCache(CatalogReadSource source, boolean mirrored, String namespace, Executor thread) {
         super(subscriber -> source.subscribe(subscriber, thread));
         this.source = source;
+        this.mirrored = mirrored;
         this.namespace = namespace;
     }
 
@@ -49,6 +54,10 @@ public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog>
             onChange.run();
         });
         rebuild();
+    }
+
+    public boolean isMirrored() {
+        return mirrored;
     }
 
     public String namespace() {
@@ -85,17 +94,22 @@ public final class ConsulCatalogCache extends DerivedCatalogIndex<ConsulCatalog>
         return generation.get();
     }
 
+    /** Returns the catalog for a view of this cache's cluster, once it includes the changes of that view. */
+    public CompletableFuture<AuthorizedConsulCatalog> at(AuthorizedReadView from) {
+        long revision = from.state().revision();
+        // Until a mirror is first synchronized, its catalog is empty at revision 0, and must not be served.
+        return (mirrored ? latest().thenCompose(any -> atLeast(Math.min(1, revision))) : atLeast(revision))
+                .thenApply(catalog -> new AuthorizedConsulCatalog(catalog, from));
+    }
+
     private CompletableFuture<AuthorizedConsulCatalog> authorize(Supplier<CompletableFuture<AuthorizedReadView>> view) {
-        return completedFuture(view)
-                .thenCompose(Supplier::get)
-                .thenCompose(from -> atLeast(from.state().revision())
-                        .thenApply(catalog -> new AuthorizedConsulCatalog(catalog, from)));
+        return completedFuture(view).thenCompose(Supplier::get).thenCompose(this::at);
     }
 
     @Override
     protected ConsulCatalog build(CatalogView view) {
         generation.incrementAndGet();
-        return ConsulCatalog.of(namespace, view);
+        return ConsulCatalog.of(namespace, new ConsulCatalog.Build(BUILDS.incrementAndGet(), mirrored), view);
     }
 
     @Override

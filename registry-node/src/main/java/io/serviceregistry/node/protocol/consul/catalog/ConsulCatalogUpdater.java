@@ -8,67 +8,41 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes blocking queries, and runs the {@link TtlCheckTimers} and the {@link ConsulNodeSynchronizer} as the Consul catalog changes. Schedules
- * nothing while they have no work. Confined to the catalog's thread, except for {@link #onChange}.
+ * Runs the {@link TtlCheckTimers} and the {@link ConsulNodeSynchronizer} as the local Consul catalog changes. Schedules nothing while they
+ * have no work. Confined to the catalog's thread.
  */
 public final class ConsulCatalogUpdater {
     private static final long TICK_NANOS = Duration.ofMillis(250).toNanos();
 
-    /**
-     * The pause after an update of the blocking queries, as a multiple of its duration. An update visits every distinct query, so under
-     * constant change the pause limits updates to a quarter of a core. A change that arrives after the pause is not delayed.
-     */
-    private static final int PAUSE_FACTOR = 3;
-
-    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(20).toNanos();
-
     private final ConsulCatalogCache catalogs;
-    private final BlockingQueryWaiters waiters;
+
     private final TtlCheckTimers longTimers;
     private final TtlCheckTimers shortTimers;
     private final ConsulNodeSynchronizer nodes;
     private final ScheduledExecutorService thread;
-    private final Clock clock;
-    private final AtomicBoolean updateScheduled = new AtomicBoolean();
-    private volatile long pauseUntilNanos;
+
     private boolean tickScheduled;
     private @Nullable Future<?> nextShortTick;
 
     public ConsulCatalogUpdater(
             ConsulCatalogCache catalogs,
-            BlockingQueryWaiters waiters,
             ConsulNodeSynchronizer nodes,
             RegistrationOperations registrations,
             ConsensusView consensus,
             ScheduledExecutorService thread,
             Clock clock) {
         this.catalogs = catalogs;
-        this.waiters = waiters;
         this.longTimers = new TtlCheckTimers(TtlCheckTimers.Group.LONG, registrations, consensus, clock);
         this.shortTimers = new TtlCheckTimers(TtlCheckTimers.Group.SHORT, registrations, consensus, clock);
         this.nodes = nodes;
         this.thread = thread;
-        this.clock = clock;
-        this.pauseUntilNanos = clock.monotonicNanos();
     }
 
-    /** Schedules an update of the blocking queries unless one is already pending. Never blocks or throws. */
-    public void onChange() {
-        if (updateScheduled.compareAndSet(false, true)) {
-            var unused = schedule(this::update, pauseUntilNanos - clock.monotonicNanos());
-        }
-    }
-
-    private void update() {
-        updateScheduled.set(false);
-        long startNanos = clock.monotonicNanos();
-        catalogs.findCurrent().ifPresentOrElse(waiters::wake, waiters::wakeAll);
-        long endNanos = clock.monotonicNanos();
-        pauseUntilNanos = endNanos + Math.min(MAX_PAUSE_NANOS, PAUSE_FACTOR * (endNanos - startNanos));
+    /** Processes the changes of the catalog since the last call. */
+    public void update() {
         tickShortTimers();
         catalogs.findCurrent().ifPresent(nodes::tick);
         if (!tickScheduled && needsTicks()) {
@@ -115,7 +89,7 @@ public final class ConsulCatalogUpdater {
         try {
             return thread.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            return null; // the node is stopping, and has already completed all blocking queries
+            return null; // the node is stopping
         }
     }
 }

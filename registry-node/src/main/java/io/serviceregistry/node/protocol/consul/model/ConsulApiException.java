@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.error.CommandRejectedException;
 import io.serviceregistry.node.api.error.FeatureLevelRequiredException;
 import io.serviceregistry.node.api.error.FieldValidationException;
@@ -60,6 +61,9 @@ public final class ConsulApiException extends RuntimeException {
                 && rejected.reason() == RejectionReason.VALUE_TOO_LARGE) {
             return new ConsulApiException(
                     413, "Value exceeds " + rejected.detail() + " byte limit (kv.max-value-size)");
+        }
+        if (cause instanceof ClusterNotMirroredException) {
+            return new ConsulApiException(500, "No path to datacenter: " + cause.getMessage());
         }
         if (cause instanceof RejectedExecutionException) {
             return new ConsulApiException(429, "Too many pending requests, or the node is stopping");

@@ -14,10 +14,12 @@ import io.serviceregistry.node.core.catalog.DeclaredInstanceStatus;
 import io.serviceregistry.node.core.catalog.InstanceSpec;
 import io.serviceregistry.node.core.catalog.ProtocolSpecificData;
 import io.serviceregistry.node.protocol.common.ConsulOriginFields;
+import java.net.URLDecoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,8 @@ public record ConsulInstanceData(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> extraMeta) {
     public static final String PROTOCOL = ConsulOriginFields.PROTOCOL;
 
+    private static final Pattern NODE_AND_ID = Pattern.compile("([^/]+)/(.+)");
+    private static final Pattern PERCENT_ENCODED = Pattern.compile("(?:%\\p{XDigit}{2})+");
     private static final JsonMapper JSON = JsonMapper.builder()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .build();
@@ -237,6 +241,32 @@ public record ConsulInstanceData(
                 Maintenance.NONE,
                 false,
                 Map.of());
+    }
+
+    /**
+     * Returns the Consul fields of a mirrored instance, which has no origin document. If its id has the form {@code NODE/ID} that the Consul
+     * API gives to instances, it keeps the node name and the service id that it has in its own cluster.
+     */
+    public static ConsulInstanceData ofMirrored(InstanceSpec spec) {
+        ConsulInstanceData data = of(spec);
+        Matcher id = NODE_AND_ID.matcher(spec.key().instanceId());
+        if (!id.matches()) {
+            return data;
+        }
+        Service own = data.service;
+        return new ConsulInstanceData(
+                new Node(percentDecode(id.group(1)), data.node.address(), Map.of()),
+                new Service(percentDecode(id.group(2)), own.address(), own.port(), own.tags(), 1, 1, false, Map.of()),
+                List.of(),
+                Maintenance.NONE,
+                false,
+                Map.of());
+    }
+
+    private static String percentDecode(String text) {
+        return PERCENT_ENCODED
+                .matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(URLDecoder.decode(found.group(), UTF_8)));
     }
 
     public ProtocolSpecificData toOrigin() {

@@ -39,15 +39,26 @@ public record ConsulReadOptions(boolean stale, boolean consistent, long index, l
         return millis == 0 ? DEFAULT_WAIT_MILLIS : Math.min(MAX_WAIT_MILLIS, millis);
     }
 
-    /** Returns the headers that describe the age and consistency of the view from which a response was read. */
+    /**
+     * Returns the headers that describe the age and consistency of the view from which a response was read. A stale mirror is reported like
+     * a Consul server that has lost its leader.
+     */
     public static ResponseHeadersBuilder headers(
             HttpStatus status, ConsulRequest call, AuthorizedReadView from, long index, boolean hasLeader) {
         String confirmed = call.has("consistent") ? "consistent" : "leader";
         ResponseHeadersBuilder headers = ResponseHeaders.builder(status)
                 .addLong("X-Consul-Index", index)
-                .add("X-Consul-KnownLeader", Boolean.toString(hasLeader))
+                .add(
+                        "X-Consul-KnownLeader",
+                        Boolean.toString(
+                                from.origin().isLocal()
+                                        ? hasLeader
+                                        : !from.origin().stale()))
                 .addLong("X-Consul-LastContact", from.ageMillis().orElse(0))
                 .add("X-Consul-Effective-Consistency", from.ageMillis().isPresent() ? "stale" : confirmed);
+        if (!from.origin().isLocal()) {
+            headers.add("X-Registry-Cluster", from.origin().remoteName());
+        }
         return call.has("cached") ? headers.add("X-Cache", "MISS") : headers;
     }
 
