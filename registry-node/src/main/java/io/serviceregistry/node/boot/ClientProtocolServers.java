@@ -18,6 +18,7 @@ import io.serviceregistry.node.net.listener.PortInUseException;
 import io.serviceregistry.node.net.tls.NodeTls;
 import io.serviceregistry.node.protocol.common.ProtocolServer;
 import io.serviceregistry.node.protocol.consul.ConsulApiServer;
+import io.serviceregistry.node.protocol.dns.DnsCatalogs;
 import io.serviceregistry.node.protocol.dns.DnsServer;
 import io.serviceregistry.node.protocol.eureka.EurekaApiServer;
 import io.serviceregistry.node.protocol.eureka.EurekaContext;
@@ -127,7 +128,7 @@ record ClientProtocolServers(
                 responses,
                 config.dns(),
                 config.self().http().orElse(config.self().grpc()).host(),
-                operations.discovery().catalog(),
+                new DnsCatalogs(operations.discovery().catalog(), operations.federation(), cluster.configuredId()),
                 cluster::members,
                 calls,
                 clock,

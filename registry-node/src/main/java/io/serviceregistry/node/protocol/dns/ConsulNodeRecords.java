@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.pcollections.TreePMap;
 
@@ -40,12 +41,20 @@ final class ConsulNodeRecords {
     private static final String VERBATIM_PREFIX = "rfc1035-";
 
     private final String namespace;
+    private final UnaryOperator<DnsHost> hostNames;
     private final Executor thread;
     private final ConsulNodeIndex index;
     private final BoundedCache<String, Optional<DnsRecordSet>> byName = newCache();
     private final BoundedCache<String, Optional<DnsRecordSet>> byAddress = newCache();
 
-    ConsulNodeRecords(CatalogReadSource catalog, String namespace, Executor thread, Executor background) {
+    /** {@code hostNames} maps the host of an instance to the host that its records contain. */
+    ConsulNodeRecords(
+            CatalogReadSource catalog,
+            String namespace,
+            UnaryOperator<DnsHost> hostNames,
+            Executor thread,
+            Executor background) {
+        this.hostNames = hostNames;
         this.namespace = namespace;
         this.thread = thread;
         this.index = new ConsulNodeIndex(catalog, namespace, task -> {
@@ -62,7 +71,7 @@ final class ConsulNodeRecords {
         return index.find()
                 .filter(nodes -> nodes.byName().containsKey(node))
                 .flatMap(nodes -> byName.getVersion(
-                        node, List.of(from.state().revision(), nodes.revision()), () -> resolve(from, node, nodes)));
+                        node, List.of(DnsViewVersion.of(from), nodes.revision()), () -> resolve(from, node, nodes)));
     }
 
     /** Returns the PTR record of an address in hexadecimal digits: the node that has the address or, if there is none, the oldest service. */
@@ -71,7 +80,7 @@ final class ConsulNodeRecords {
                 .filter(nodes -> nodes.byAddress().containsKey(address))
                 .flatMap(nodes -> byAddress.getVersion(
                         address,
-                        List.of(from.state().revision(), nodes.revision()),
+                        List.of(DnsViewVersion.of(from), nodes.revision()),
                         () -> reverse(from, address, nodes).map(DnsRecordSet::pointingTo)));
     }
 
@@ -114,7 +123,7 @@ final class ConsulNodeRecords {
                 .or(() -> services.stream()
                         .flatMap(spec -> claimedThroughConsul(spec).stream())
                         .findFirst())
-                .or(() -> claimedById(from, node, services).map(DnsRecordSet::of));
+                .or(() -> claimedById(from, node, services).map(hostNames).map(DnsRecordSet::of));
     }
 
     private Stream<InstanceSpec> liveServices(AuthorizedReadView from, Collection<InstanceKey> keys) {
@@ -178,6 +187,7 @@ final class ConsulNodeRecords {
 
     /** Returns a future that completes on the DNS thread once the index is at least as new as the view. */
     CompletableFuture<Void> catchUp(AuthorizedReadView from) {
-        return index.atLeast(from.state().revision()).thenRunAsync(() -> {}, thread);
+        return (from.origin().isLocal() ? index.atLeast(from.state().revision()) : index.latest())
+                .thenRunAsync(() -> {}, thread);
     }
 }

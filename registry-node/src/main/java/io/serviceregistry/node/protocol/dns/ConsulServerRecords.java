@@ -17,10 +17,12 @@ import java.util.stream.Collectors;
 /** The DNS records of the cluster's members, which are the instances of the service {@code consul} and Consul nodes named by their ids. */
 record ConsulServerRecords(DnsConfig config, Supplier<List<ClusterMember>> members) {
 
-    /** Returns the records of a name that refers to the members, or empty if it does not or the caller may not discover them. */
+    /** Returns the records of a name that refers to the local members, or empty if it does not or the caller may not discover them. */
     Optional<DnsRecordSet> find(AuthorizedReadView from, ParsedDnsName subject) {
         String service = ConsulOriginFields.SERVER_SERVICE;
-        if (!from.permissions().canDiscover(new ServiceKey(config.protocol().namespace(), service))) {
+        if (!from.origin().isLocal()
+                || !from.permissions()
+                        .canDiscover(new ServiceKey(config.protocol().namespace(), service))) {
             return Optional.empty();
         }
         if (subject.isService()) {

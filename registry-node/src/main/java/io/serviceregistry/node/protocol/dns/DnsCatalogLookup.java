@@ -3,28 +3,36 @@ package io.serviceregistry.node.protocol.dns;
 import io.serviceregistry.node.api.request.ApiCaller;
 import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.api.view.AuthorizedReadView;
+import io.serviceregistry.node.api.view.CatalogOrigin;
 import io.serviceregistry.node.api.view.CatalogReadSource;
+import io.serviceregistry.node.api.view.FailoverCandidates;
 import io.serviceregistry.node.auth.RequestCredentials;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.permission.AccessScope;
 import io.serviceregistry.node.core.permission.AccessVerb;
 import io.serviceregistry.node.core.permission.RequiredPermission;
+import io.serviceregistry.node.protocol.common.PerClusterState;
+import io.serviceregistry.node.protocol.dns.wire.DnsDomain;
 import io.serviceregistry.node.protocol.dns.wire.DnsHost;
+import io.serviceregistry.node.protocol.dns.wire.DnsName;
 import io.serviceregistry.node.protocol.dns.wire.DnsResponseCode;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Looks up the records of a DNS name in the catalog, subject to admission control. Records in the local view are returned immediately,
  * however stale. NXDOMAIN requires a linearizable read, because resolvers cache it and proxies act on it, whereas SERVFAIL makes both try
- * the next node.
+ * the next node. A mirror of a remote cluster gives NXDOMAIN only while it is fresh.
  *
  * <p>Confined to the DNS thread, where its futures complete.
  */
@@ -42,50 +50,135 @@ final class DnsCatalogLookup {
      * The result of a DNS lookup.
      *
      * @param logIndex the log index of the view that was read
+     * @param cluster the cluster that TXT records name, or empty for an ordinary name of the local cluster
+     * @param ageMillis the age of the view that was read, if it is known
      */
-    record LookupResult(DnsResponseCode code, DnsRecordSet records, long logIndex, boolean stale) {
+    record LookupResult(
+            DnsResponseCode code,
+            DnsRecordSet records,
+            long logIndex,
+            boolean stale,
+            String cluster,
+            OptionalLong ageMillis) {
         static LookupResult error(DnsResponseCode code) {
-            return new LookupResult(code, DnsRecordSet.NONE, 0, false);
+            return new LookupResult(code, DnsRecordSet.NONE, 0, false, "", OptionalLong.empty());
+        }
+
+        static LookupResult of(Optional<DnsRecordSet> records, AuthorizedReadView from, String cluster) {
+            return new LookupResult(
+                    records.isPresent() ? DnsResponseCode.NOERROR : DnsResponseCode.NXDOMAIN,
+                    records.orElse(DnsRecordSet.NONE),
+                    from.state().logIndex(),
+                    isStale(from),
+                    records.isPresent() ? cluster : "",
+                    from.isAgeUnknown() ? OptionalLong.empty() : from.ageMillis());
+        }
+
+        /** Returns the texts of the TXT records that give the cluster and the age of the records. */
+        List<String> originTexts() {
+            String age = ageMillis.isPresent() ? Long.toString(ageMillis.getAsLong()) : "unknown";
+            return cluster.isEmpty() ? List.of() : List.of("cluster=" + cluster, "age-millis=" + age, "stale=" + stale);
         }
     }
 
-    private final CatalogReadSource catalog;
+    /** The catalog of one cluster, with its caches. */
+    private record ClusterRecords(CatalogReadSource catalog, ServiceRecordCache services, ConsulNodeRecords nodes) {}
+
+    private final DnsConfig config;
+    private final DnsCatalogs catalogs;
+    private final PerClusterState<ClusterRecords> clusters;
     private final RequiredPermission need;
-    private final ServiceRecordCache services;
-    private final ConsulNodeRecords nodes;
     private final ConsulServerRecords servers;
     private final Executor thread;
     private int waiting;
 
     DnsCatalogLookup(
             DnsConfig config,
-            CatalogReadSource catalog,
+            DnsZone zone,
+            DnsCatalogs catalogs,
             Supplier<List<ClusterMember>> members,
             Executor thread,
             Executor background) {
         String namespace = config.protocol().namespace();
-        this.catalog = catalog;
+        BiFunction<CatalogReadSource, UnaryOperator<DnsHost>, ClusterRecords> create =
+                (catalog, hostNames) -> new ClusterRecords(
+                        catalog,
+                        new ServiceRecordCache(config, hostNames),
+                        new ConsulNodeRecords(catalog, namespace, hostNames, thread, background));
+        this.config = config;
+        this.catalogs = catalogs;
+        this.clusters = new PerClusterState<>(
+                catalogs.federation(),
+                namespace,
+                catalogs.local(),
+                create.apply(catalogs.local(), host -> host),
+                (remote, mirror) -> create.apply(mirror, host -> zone.fromRemote(host, remote)));
         // The letter case of the service is not known yet, so its own permission is checked in the view.
         this.need = RequiredPermission.of(AccessVerb.DISCOVER, AccessScope.anyServiceIn(namespace));
-        this.services = new ServiceRecordCache(config);
-        this.nodes = new ConsulNodeRecords(catalog, namespace, thread, background);
         this.servers = new ConsulServerRecords(config, members);
         this.thread = thread;
     }
 
-    /** Looks up a name. The future fails if admission control rejects the query or the read fails. */
-    CompletableFuture<LookupResult> find(InetAddress sender, ParsedDnsName subject) {
-        // This node has no data about other datacenters, so it must not return NXDOMAIN for their names.
-        return findLocal(sender, subject)
-                .thenApply(result -> subject.remoteIfAbsent() && result.code() != DnsResponseCode.NOERROR
-                        ? LookupResult.error(DnsResponseCode.SERVFAIL)
-                        : result);
+    /** Looks up a name in a domain. The future fails if admission control rejects the query or the read fails. */
+    CompletableFuture<LookupResult> find(InetAddress sender, DnsDomain domain, DnsName name) {
+        return find(
+                sender,
+                domain.parse(
+                        name,
+                        label -> label.equals(catalogs.clusterId()) || remotes().contains(label)));
     }
 
-    private CompletableFuture<LookupResult> findLocal(InetAddress sender, ParsedDnsName subject) {
+    /** Looks up a parsed name. The future fails if admission control rejects the query or the read fails. */
+    CompletableFuture<LookupResult> find(InetAddress sender, ParsedDnsName subject) {
         // A UDP source address can be spoofed, so DNS must not use up that address's rate limit for the other APIs.
         ApiCaller caller = new ApiCaller("dns:" + sender.getHostAddress(), TIMEOUT, RequestCredentials.NONE);
-        return view(caller, ReadConsistencyParameters.LOCAL).thenCompose(from -> {
+        return switch (subject.scope()) {
+            case ONE_CLUSTER -> findInCluster(caller, subject);
+            case FAILOVER -> findWithFailover(caller, subject);
+            // This node has no data about an unknown datacenter, so it must not return NXDOMAIN for its names.
+            case LOCAL_OR_UNKNOWN ->
+                findInCluster(caller, subject)
+                        .thenApply(result -> result.code() == DnsResponseCode.NOERROR
+                                ? result
+                                : LookupResult.error(DnsResponseCode.SERVFAIL));
+        };
+    }
+
+    private CompletableFuture<LookupResult> findWithFailover(ApiCaller caller, ParsedDnsName subject) {
+        return onThread(() -> catalogs.federation()
+                        .candidates(caller, config.protocol().namespace(), need))
+                .thenCompose(candidates -> {
+                    FailoverCandidates.Group chosen = candidates.choose(
+                            from -> findService(from, subject)
+                                    .map(found -> List.of(found.representative()))
+                                    .orElse(List.of()),
+                            1);
+                    AuthorizedReadView from = chosen.from();
+                    if (chosen.healthy().isEmpty()) {
+                        boolean conclusive = areAllMirrorsFresh(candidates);
+                        return findInCluster(caller, subject)
+                                .thenApply(result -> conclusive ? result : withoutNxdomain(result));
+                    }
+                    boolean local = from.origin().isLocal();
+                    return CompletableFuture.completedFuture(LookupResult.of(
+                            findService(from, subject).map(found -> local ? found.preferred() : found.all()),
+                            from,
+                            local ? config.datacenter() : from.origin().remoteName()));
+                });
+    }
+
+    /** Returns false if a remote cluster may have instances that the candidates lack, because its mirror is stale or not synchronized. */
+    private boolean areAllMirrorsFresh(FailoverCandidates candidates) {
+        return candidates.views().stream()
+                .map(AuthorizedReadView::origin)
+                .filter(origin -> !origin.stale())
+                .map(CatalogOrigin::remoteName)
+                .toList()
+                .containsAll(remotes());
+    }
+
+    private CompletableFuture<LookupResult> findInCluster(ApiCaller caller, ParsedDnsName subject) {
+        return view(caller, subject, ReadConsistencyParameters.LOCAL).thenCompose(from -> {
             LookupResult result = findIn(from, subject);
             if (result.code() != DnsResponseCode.NXDOMAIN || !subject.dependsOnCatalog()) {
                 return CompletableFuture.completedFuture(result);
@@ -100,47 +193,67 @@ final class DnsCatalogLookup {
             ApiCaller caller, ParsedDnsName subject, AuthorizedReadView localView) {
         waiting++;
         // An unknown address never gets NXDOMAIN, so it needs only an index that has caught up with the local view.
-        return (isStale(localView) || subject.kind() == ParsedDnsName.Kind.REVERSE
+        return (isStale(localView) || !localView.origin().isLocal() || subject.kind() == ParsedDnsName.Kind.REVERSE
                         ? CompletableFuture.completedFuture(localView)
-                        : view(caller, ReadConsistencyParameters.LINEARIZABLE))
+                        : view(caller, subject, ReadConsistencyParameters.LINEARIZABLE))
                 .thenCompose(from -> subject.needsNodeIndex()
-                        ? nodes.catchUp(from).thenApply(done -> findIn(from, subject))
+                        ? clusters.of(from).nodes().catchUp(from).thenApply(done -> findIn(from, subject))
                         : CompletableFuture.completedFuture(findIn(from, subject)))
-                .thenApply(found -> found.stale() && found.code() == DnsResponseCode.NXDOMAIN
-                        ? LookupResult.error(DnsResponseCode.SERVFAIL)
-                        : found)
+                .thenApply(found -> found.stale() ? withoutNxdomain(found) : found)
                 .whenCompleteAsync((found, failure) -> waiting--, thread);
     }
 
-    private CompletableFuture<AuthorizedReadView> view(ApiCaller caller, ReadConsistencyParameters read) {
+    private static LookupResult withoutNxdomain(LookupResult result) {
+        return result.code() == DnsResponseCode.NXDOMAIN ? LookupResult.error(DnsResponseCode.SERVFAIL) : result;
+    }
+
+    private CompletableFuture<AuthorizedReadView> view(
+            ApiCaller caller, ParsedDnsName subject, ReadConsistencyParameters read) {
+        return onThread(() -> clusters.get(subject.cluster()).catalog().view(caller, read, need));
+    }
+
+    /** Starts a read, and returns a future that completes on the DNS thread. An exception fails the future. */
+    private <T> CompletableFuture<T> onThread(Supplier<CompletableFuture<T>> read) {
         try {
-            CompletableFuture<AuthorizedReadView> view = catalog.view(caller, read, need);
-            return view.isDone() ? view : view.whenCompleteAsync((found, failure) -> {}, thread);
+            CompletableFuture<T> result = read.get();
+            return result.isDone() ? result : result.whenCompleteAsync((found, failure) -> {}, thread);
         } catch (RuntimeException rejected) {
             return CompletableFuture.failedFuture(rejected);
         }
     }
 
     private LookupResult findIn(AuthorizedReadView from, ParsedDnsName subject) {
+        ClusterRecords cluster = clusters.of(from);
         Optional<DnsRecordSet> records = switch (subject.kind()) {
             case APEX, BRANCH -> Optional.of(DnsRecordSet.NONE);
-            case SERVICE, TAG_AND_SERVICE -> services.find(from, subject).or(() -> servers.find(from, subject));
-            case NODE -> servers.find(from, subject).or(() -> nodes.find(from, subject.name()));
-            case REVERSE -> servers.find(from, subject).or(() -> nodes.findName(from, subject.name()));
+            case SERVICE, TAG_AND_SERVICE ->
+                cluster.services()
+                        .find(from, subject)
+                        .map(ServiceRecordSet.Selection::all)
+                        .or(() -> servers.find(from, subject));
+            case NODE -> servers.find(from, subject).or(() -> cluster.nodes().find(from, subject.name()));
+            case REVERSE -> servers.find(from, subject).or(() -> cluster.nodes().findName(from, subject.name()));
             case ADDRESS -> DnsHost.ofHex(subject.name()).map(DnsRecordSet::of);
             case NOTHING -> Optional.empty();
         };
-        if (records.isEmpty() && subject.isService() && services.isHidden(from, subject)) {
+        if (records.isEmpty() && subject.isService() && cluster.services().isHidden(from, subject)) {
             return LookupResult.error(DnsResponseCode.REFUSED);
         }
-        return new LookupResult(
-                records.isPresent() ? DnsResponseCode.NOERROR : DnsResponseCode.NXDOMAIN,
-                records.orElse(DnsRecordSet.NONE),
-                from.state().logIndex(),
-                isStale(from));
+        return LookupResult.of(
+                records, from, subject.dependsOnCatalog() ? from.origin().remoteName() : "");
+    }
+
+    private Optional<ServiceRecordSet.Selection> findService(AuthorizedReadView from, ParsedDnsName subject) {
+        return clusters.of(from).services().find(from, subject);
+    }
+
+    private List<String> remotes() {
+        return catalogs.federation().remotes(config.protocol().namespace());
     }
 
     private static boolean isStale(AuthorizedReadView from) {
-        return from.ageMillis().orElse(0) > STALE_MILLIS;
+        return from.origin().isLocal()
+                ? from.ageMillis().orElse(0) > STALE_MILLIS
+                : from.origin().stale();
     }
 }

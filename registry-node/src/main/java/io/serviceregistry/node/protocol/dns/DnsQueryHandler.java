@@ -94,7 +94,7 @@ final class DnsQueryHandler implements DnsMessageHandler {
                 return CompletableFuture.completedFuture(errorResponse(query.status()));
             }
             return zone.findDomain(query.name())
-                    .map(domain -> lookup.find(sender, domain.parse(query.name()))
+                    .map(domain -> lookup.find(sender, domain, query.name())
                             .thenCompose(result -> resolveHosts(domain, result))
                             .exceptionally(this::fail))
                     .orElseGet(this::respondOutsideDomains);

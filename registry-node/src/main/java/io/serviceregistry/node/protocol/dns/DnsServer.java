@@ -13,7 +13,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.serviceregistry.node.api.view.CatalogReadSource;
 import io.serviceregistry.node.config.cluster.ClusterMember;
 import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.net.limits.ResponseMemoryPool;
@@ -55,7 +54,7 @@ public final class DnsServer implements ProtocolServer {
             ResponseMemoryPool budget,
             DnsConfig config,
             String ownHost,
-            CatalogReadSource catalog,
+            DnsCatalogs catalogs,
             Supplier<List<ClusterMember>> members,
             CallMetricsRecorder calls,
             Clock clock,
@@ -64,10 +63,11 @@ public final class DnsServer implements ProtocolServer {
             Executor background) {
         this.listener = listener;
         this.budget = budget;
+        DnsZone zone = new DnsZone(config, ownHost, random);
         this.handlerFactory = loop -> new DnsQueryHandler(
                 config,
-                new DnsZone(config, ownHost, random),
-                new DnsCatalogLookup(config, catalog, members, loop, background),
+                zone,
+                new DnsCatalogLookup(config, zone, catalogs, members, loop, background),
                 config.recursion().recursors().isEmpty()
                         ? UpstreamResolver.NONE
                         : new RecursorClient(config.recursion().recursors(), loop, queryIds, RecursorClient.TIMEOUT),

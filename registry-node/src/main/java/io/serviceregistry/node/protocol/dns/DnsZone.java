@@ -41,6 +41,15 @@ final class DnsZone {
         return domains.stream().filter(domain -> name.isWithin(domain.apex())).findFirst();
     }
 
+    /** Returns the host that the host of a mirrored instance denotes here; see {@link DnsDomain#fromRemote}. */
+    DnsHost fromRemote(DnsHost host, String remote) {
+        return host.isAddress()
+                ? host
+                : findDomain(DnsName.of(host.text()))
+                        .map(domain -> domain.fromRemote(host, remote))
+                        .orElse(host);
+    }
+
     /** Returns the target of the PTR record of a reverse name, in the first configured domain. */
     Optional<DnsName> findPointer(DnsRecordSet records) {
         return records.texts().stream().findFirst().flatMap(firstDomain::qualify);
@@ -81,6 +90,7 @@ final class DnsZone {
             hosts(records, type, writer.recordLimit()).forEach(writer::addHost);
         } else if (type == DnsRecordType.TXT) {
             records.texts().forEach(writer::addTxt);
+            result.originTexts().forEach(writer::addTxt);
         } else if (type == DnsRecordType.NS && query.name().equals(domain.apex())) {
             writer.addNs(server, domain);
         }

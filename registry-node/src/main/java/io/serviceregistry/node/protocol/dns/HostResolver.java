@@ -80,7 +80,7 @@ record HostResolver(DnsZone zone, DnsCatalogLookup lookup, UpstreamResolver upst
             DnsName name = DnsName.of(alias.text());
             DnsDomain domain = zone.findDomain(name).orElse(null);
             if (domain != null) {
-                return lookup.find(sender, domain.parse(name)).thenCompose(found -> after(found, aliasesLeft));
+                return lookup.find(sender, domain, name).thenCompose(found -> after(found, aliasesLeft));
             }
             if (!received.isEmpty()) { // a recursive resolver returns the whole chain at once
                 return after(received.getOrDefault(name, List.of()), received, aliasesLeft);

@@ -5,20 +5,23 @@ import io.serviceregistry.node.config.section.DnsConfig;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.common.BoundedCache;
+import io.serviceregistry.node.protocol.dns.wire.DnsHost;
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
- * Caches the DNS records of each service until the service changes, so that the cost of a query depends on the size of its response rather
- * than of the service. Confined to the DNS thread.
+ * Caches the DNS records of each service of one cluster until the service changes, so that the cost of a query depends on the size of its
+ * response rather than of the service. Confined to the DNS thread.
  */
 final class ServiceRecordCache {
     /** Maximum number of cached instances and tags, twice the default registry size.  */
     private static final int MAX_CACHE_WEIGHT = 200_000;
 
     private final DnsConfig config;
+    private final UnaryOperator<DnsHost> hostNames;
 
     /** The weight of a service is capped, so that even the largest one is cached. */
     private final BoundedCache<ServiceKey, ServiceRecordSet> cache =
@@ -26,12 +29,13 @@ final class ServiceRecordCache {
 
     private final TagConflictResolver tagNames = new TagConflictResolver();
 
-    ServiceRecordCache(DnsConfig config) {
+    ServiceRecordCache(DnsConfig config, UnaryOperator<DnsHost> hostNames) {
+        this.hostNames = hostNames;
         this.config = config;
     }
 
     /** Returns the records for a service name, or empty if it has no healthy instance that the caller may see. */
-    Optional<DnsRecordSet> find(AuthorizedReadView from, ParsedDnsName subject) {
+    Optional<ServiceRecordSet.Selection> find(AuthorizedReadView from, ParsedDnsName subject) {
         ServiceKey chosen = null;
         String tag = "";
         for (ParsedDnsName candidate : candidates(subject)) {
@@ -71,7 +75,7 @@ final class ServiceRecordCache {
     }
 
     private ServiceRecordSet listed(CatalogView view, ServiceKey key) {
-        ServiceRecordSet service = cache.find(key).orElseGet(() -> new ServiceRecordSet(config));
+        ServiceRecordSet service = cache.find(key).orElseGet(() -> new ServiceRecordSet(config, hostNames));
         int size = service.size();
         service.update(view.service(key).orElseThrow());
         if (service.size() != size) {

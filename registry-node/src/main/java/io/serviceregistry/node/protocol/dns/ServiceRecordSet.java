@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,15 @@ final class ServiceRecordSet {
     }
 
     /** The DNS data of a listed instance. The tags are in lower case. */
-    private record Listed(SrvTarget target, Address host, Address port, List<String> tags) {}
+    private record Listed(InstanceView view, SrvTarget target, Address host, Address port, List<String> tags) {}
+
+    /**
+     * The records of a service or of one of its tags.
+     *
+     * @param preferred the records without the instances that self-preservation retains, or all records if there are no others
+     * @param representative an instance of {@code preferred}, which stands for all of them in the choice of a cluster
+     */
+    record Selection(DnsRecordSet all, DnsRecordSet preferred, InstanceView representative) {}
 
     /** {@code listed} is null if the instance is unhealthy or has no usable endpoint. */
     private record Entry(InstanceView view, @Nullable Listed listed) {
@@ -53,16 +62,19 @@ final class ServiceRecordSet {
     }
 
     private final DnsConfig config;
+    private final UnaryOperator<DnsHost> hostNames;
     private final Map<DnsHost, Address> hosts = new HashMap<>();
     private final Map<Map.Entry<DnsHost, Integer>, Address> ports = new HashMap<>();
-    private final Map<String, DnsRecordSet> records = new HashMap<>();
+    private final Map<String, Selection> records = new HashMap<>();
     private @Nullable ServiceView service;
     private List<Entry> entries = List.of();
     private @Nullable Map<String, List<Listed>> byTag;
     private long builds;
     private int size;
 
-    ServiceRecordSet(DnsConfig config) {
+    /** {@code hostNames} maps the host of an instance to the host that its records contain. */
+    ServiceRecordSet(DnsConfig config, UnaryOperator<DnsHost> hostNames) {
+        this.hostNames = hostNames;
         this.config = config;
     }
 
@@ -93,11 +105,20 @@ final class ServiceRecordSet {
     }
 
     /** Returns the records for a lower-case tag, or for all instances if the tag is empty. */
-    Optional<DnsRecordSet> find(String tag) {
+    Optional<Selection> find(String tag) {
         return Optional.ofNullable(records.computeIfAbsent(tag, first -> {
             List<Listed> instances = tag.equals(ANY_TAG) ? listed() : byTag().getOrDefault(tag, List.of());
-            return instances.isEmpty() ? null : build(instances);
+            return instances.isEmpty() ? null : select(instances);
         }));
+    }
+
+    private Selection select(List<Listed> instances) {
+        DnsRecordSet all = build(instances);
+        List<Listed> live =
+                instances.stream().filter(listed -> !listed.view().preserved()).toList();
+        return live.isEmpty() || live.size() == instances.size()
+                ? new Selection(all, all, instances.get(0).view())
+                : new Selection(all, build(live), live.get(0).view());
     }
 
     private static boolean isOutdated(Entry entry, InstanceView next) {
@@ -107,10 +128,15 @@ final class ServiceRecordSet {
 
     private Entry add(InstanceView instance) {
         InstanceSpec spec = instance.instance().spec();
-        SrvTarget target = isListed(instance) ? SrvTarget.of(spec).orElse(null) : null;
+        SrvTarget target = isListed(instance)
+                ? SrvTarget.of(spec)
+                        .map(own -> new SrvTarget(hostNames.apply(own.host()), own.port(), own.weight()))
+                        .orElse(null)
+                : null;
         Listed listed = null;
         if (target != null) {
             listed = new Listed(
+                    instance,
                     target,
                     acquire(hosts, target.host()),
                     acquire(ports, Map.entry(target.host(), target.port())),

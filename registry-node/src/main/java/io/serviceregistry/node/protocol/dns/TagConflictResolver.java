@@ -30,7 +30,7 @@ final class TagConflictResolver {
     boolean mayShadow(AuthorizedReadView from, ServiceKey dotted, ServiceKey tagged) {
         Conflict conflict = new Conflict(dotted, tagged);
         return from.permissions().unenforced()
-                || decided.getVersion(conflict, from.state().revision(), () -> decide(from, conflict));
+                || decided.getVersion(conflict, DnsViewVersion.of(from), () -> decide(from, conflict));
     }
 
     private static boolean decide(AuthorizedReadView from, Conflict conflict) {

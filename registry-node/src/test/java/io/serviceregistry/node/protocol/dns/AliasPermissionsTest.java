@@ -54,6 +54,25 @@ class AliasPermissionsTest {
     }
 
     @Test
+    void theLocalGrantsDecideTheNamesOfAMirror() {
+        allow("alpha", "alpha*");
+        zone.federation
+                .add("west")
+                .register(instance("payments", "p", "10.1.0.1").tags(List.of("alpha")))
+                .register(instance("alpha.payments", "x", "10.6.6.6"));
+        assertThat(addresses("alpha.payments.service.west")).containsExactly("10.1.0.1");
+        assertThat(addresses("alpha.payments.query")).containsExactly("10.1.0.1");
+
+        allow("alpha", "alpha*", "payments");
+        assertThat(addresses("alpha.payments.service.west")).containsExactly("10.6.6.6");
+
+        zone.applyAsOperator(new SetGrant(
+                CallerIdentity.ANONYMOUS, List.of(AuthFixtures.rule(AccessVerb.DISCOVER, "web")), null, null, ""));
+        assertThat(zone.query("A", "payments.service.west.consul").code()).isEqualTo("REFUSED");
+        assertThat(zone.query("A", "payments.query.consul").code()).isEqualTo("REFUSED");
+    }
+
+    @Test
     void aTagDoesNotShadowAServiceOfAnotherTeam() {
         allow("billing", "billing");
         register(instance("eu.billing", "e", "10.0.0.1"));

@@ -48,7 +48,8 @@ final class DnsFixture implements CallMetricsRecorder {
     final ManualReadiness readiness = new ManualReadiness();
     final Queue<String> counted = new ConcurrentLinkedQueue<>();
     final DnsConfig config;
-    final CatalogReadSource catalog;
+    final ManualFederatedCatalog federation;
+    final DnsCatalogs catalogs;
     long ageMillis;
     List<ClusterMember> members = List.of();
     InetAddress sender = InetAddress.getLoopbackAddress();
@@ -65,7 +66,7 @@ final class DnsFixture implements CallMetricsRecorder {
         ManualScheduler thread = new ManualScheduler(clock);
         ReadBarrier chosen = budget -> barrier.await(budget);
         config = node.dns();
-        catalog = CatalogSources.of(
+        CatalogReadSource catalog = CatalogSources.of(
                 new ConsistentViewProvider(chosen, views, () -> OptionalLong.of(ageMillis), thread),
                 new AdmissionControl(
                         readiness,
@@ -74,10 +75,13 @@ final class DnsFixture implements CallMetricsRecorder {
                         chosen,
                         (caller, action) -> {}),
                 feed);
+        federation = new ManualFederatedCatalog(catalog);
+        catalogs = new DnsCatalogs(catalog, federation, "test");
+        DnsZone zone = new DnsZone(config, "10.9.9.9", new Random(1));
         responder = new DnsQueryHandler(
                 config,
-                new DnsZone(config, "10.9.9.9", new Random(1)),
-                new DnsCatalogLookup(config, catalog, () -> members, thread, thread),
+                zone,
+                new DnsCatalogLookup(config, zone, catalogs, () -> members, thread, thread),
                 query -> upstream.exchange(query),
                 this,
                 clock);

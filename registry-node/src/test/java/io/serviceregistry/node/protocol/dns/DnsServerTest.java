@@ -169,7 +169,7 @@ class DnsServerTest {
                 ResponseMemoryFixtures.ample(),
                 zone.config,
                 "n1",
-                zone.catalog,
+                zone.catalogs,
                 List::of,
                 zone,
                 clock,

@@ -22,13 +22,13 @@ class ServiceRecordSetTest {
         SeededProperty.check(ServiceRecordSetTest.class, 5, seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             StateMachineDriver registry = StateMachineDriver.started();
-            ServiceRecordSet updated = new ServiceRecordSet(config);
+            ServiceRecordSet updated = new ServiceRecordSet(config, host -> host);
             for (int round = 0; round < 40; round++) {
                 random.ints(random.nextInt(1, 4)).forEach(any -> registry.apply(command(random)));
                 new CatalogView(registry.image())
                         .service(Fixtures.service("web"))
                         .ifPresent(service -> {
-                            ServiceRecordSet fresh = new ServiceRecordSet(config);
+                            ServiceRecordSet fresh = new ServiceRecordSet(config, host -> host);
                             fresh.update(service);
                             updated.update(service);
 

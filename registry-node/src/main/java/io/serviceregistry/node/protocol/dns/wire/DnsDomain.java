@@ -1,14 +1,18 @@
 package io.serviceregistry.node.protocol.dns.wire;
 
 import io.serviceregistry.node.protocol.dns.wire.ParsedDnsName.Kind;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** A domain that the DNS server is authoritative for, with the grammar of the names in it. */
 public final class DnsDomain {
-    private static final Map<String, Kind> KINDS_BY_LABEL =
-            Map.of("service", Kind.TAG_AND_SERVICE, "node", Kind.NODE, "addr", Kind.ADDRESS);
+    private static final String QUERY = "query";
+    private static final String PEER = "peer";
+    private static final Map<String, Kind> KINDS_BY_LABEL = Map.of(
+            "service", Kind.TAG_AND_SERVICE, QUERY, Kind.TAG_AND_SERVICE, "node", Kind.NODE, "addr", Kind.ADDRESS);
 
     private final DnsName apex;
     private final String datacenter;
@@ -35,26 +39,64 @@ public final class DnsDomain {
                 .filter(DnsName::isValid);
     }
 
-    /** Parses a name in this domain into the service, node or address that it refers to. */
-    public ParsedDnsName parse(DnsName name) {
+    /**
+     * Returns the host that a host name of a remote cluster denotes here. In that cluster, a name such as {@code db.service.consul} refers to
+     * its own catalog, so the result names the cluster. Any other host is returned unchanged.
+     */
+    public DnsHost fromRemote(DnsHost host, String remote) {
+        DnsName name = DnsName.of(host.text());
+        int end = name.labels().size() - apex.labels().size();
+        String last = host.isAddress() || end < 2 || !name.isWithin(apex)
+                ? ""
+                : name.labels().get(end - 1);
+        if (!last.equals("service") && !last.equals("node")) {
+            return host;
+        }
+        List<String> labels = new ArrayList<>(name.labels());
+        labels.addAll(end, List.of(remote, PEER));
+        return DnsHost.of(String.join(".", labels)).orElse(host);
+    }
+
+    /**
+     * Parses a name in this domain into the service, node or address that it refers to.
+     *
+     * @param isCluster tests whether a label is the name of a remote cluster or the id of the local one
+     */
+    public ParsedDnsName parse(DnsName name, Predicate<String> isCluster) {
         List<String> labels = name.labels();
         int end = labels.size() - apex.labels().size();
         if (end == 0) {
             return new ParsedDnsName(Kind.APEX, "");
         }
         String last = labels.get(end - 1);
+        boolean labelled = last.equals("dc") || last.equals(PEER);
+        if (labelled && end > 1) {
+            String cluster = labels.get(end - 2);
+            if (cluster.equals(datacenter) && !last.equals(PEER)) {
+                return parse(labels, end - 2);
+            }
+            if (isCluster.test(cluster)) {
+                return parse(labels, end - 2).inCluster(cluster);
+            }
+        }
         if (last.equals(datacenter)) {
             return parse(labels, end - 1);
         }
         if (KINDS_BY_LABEL.containsKey(last) || last.startsWith("_")) {
             return parse(labels, end);
         }
+        if (isCluster.test(last)) {
+            return parse(labels, end - 1).inCluster(last);
+        }
+        if (labelled && end == 1) {
+            return new ParsedDnsName(Kind.BRANCH, "");
+        }
         ParsedDnsName local = parse(labels, end); // the last label may be the end of a tag instead of a datacenter
-        ParsedDnsName remote = parse(labels, end - 1);
+        ParsedDnsName remote = parse(labels, labelled ? end - 2 : end - 1);
         if (remote.kind() == Kind.ADDRESS) {
             return remote;
         }
-        return new ParsedDnsName(local.kind(), local.name(), local.tag(), remote.dependsOnCatalog());
+        return remote.dependsOnCatalog() ? local.in(ParsedDnsName.Scope.LOCAL_OR_UNKNOWN) : local;
     }
 
     /** Parses the labels before {@code end}, which excludes the domain and the datacenter. */
@@ -65,7 +107,10 @@ public final class DnsDomain {
             return new ParsedDnsName(Kind.BRANCH, "");
         }
         boolean underscored = rest.startsWith("_") && (kind == Kind.TAG_AND_SERVICE || kind == Kind.NOTHING);
-        return underscored ? underscored(rest) : new ParsedDnsName(kind, rest);
+        ParsedDnsName parsed = underscored ? underscored(rest) : new ParsedDnsName(kind, rest);
+        return parsed.isService() && labels.get(end - 1).equals(QUERY)
+                ? parsed.in(ParsedDnsName.Scope.FAILOVER)
+                : parsed;
     }
 
     private static ParsedDnsName underscored(String name) {

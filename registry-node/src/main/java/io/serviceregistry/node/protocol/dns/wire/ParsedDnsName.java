@@ -10,11 +10,21 @@ import java.util.Optional;
  *
  * @param name the dotted labels before the {@code service}, {@code node} or {@code addr} label
  * @param tag the tag for {@link Kind#SERVICE}; empty for all instances
- * @param remoteIfAbsent true if the name belongs to another datacenter unless it is found here
+ * @param cluster the remote cluster that the name selects, or empty if it selects none
  */
-public record ParsedDnsName(Kind kind, String name, String tag, boolean remoteIfAbsent) {
+public record ParsedDnsName(Kind kind, String name, String tag, Scope scope, String cluster) {
     private static final DnsName IPV4_DOMAIN = DnsName.of("in-addr.arpa");
     private static final DnsName IPV6_DOMAIN = DnsName.of("ip6.arpa");
+
+    /** The clusters in which a name is looked up. */
+    public enum Scope {
+        /** The cluster that the name selects, or else the local one. */
+        ONE_CLUSTER,
+        /** The first cluster in the failover order that has a healthy instance. */
+        FAILOVER,
+        /** The local cluster. If the name is not found there, it belongs to an unknown datacenter. */
+        LOCAL_OR_UNKNOWN
+    }
 
     public enum Kind {
         APEX,
@@ -36,7 +46,16 @@ public record ParsedDnsName(Kind kind, String name, String tag, boolean remoteIf
     }
 
     public ParsedDnsName(Kind kind, String name, String tag) {
-        this(kind, name, tag, false);
+        this(kind, name, tag, Scope.ONE_CLUSTER, "");
+    }
+
+    ParsedDnsName in(Scope other) {
+        return new ParsedDnsName(kind, name, tag, other, "");
+    }
+
+    /** Returns this name in a remote cluster. A name whose records do not depend on the catalog is returned unchanged. */
+    ParsedDnsName inCluster(String remote) {
+        return dependsOnCatalog() ? new ParsedDnsName(kind, name, tag, Scope.ONE_CLUSTER, remote) : this;
     }
 
     /** Parses the reverse name of a whole IP address (RFC 1035, 3.5; RFC 3596, 2.5). Returns empty for any other name. */
