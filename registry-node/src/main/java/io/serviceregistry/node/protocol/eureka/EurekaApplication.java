@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.catalog.InstanceView;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
+import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,19 +18,20 @@ import java.util.TreeMap;
  *
  * @param versions the application's services with their revisions, in catalog order
  */
-record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView view) {
+record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView view, EurekaRegion region) {
     /** A service and the revision of its last change. */
-    record ServiceVersion(ServiceKey service, long revision) {}
+    record ServiceVersion(ServiceKey service, long revision, EurekaRegion region) {}
 
     /** Returns all applications that the caller may discover, sorted by name. */
-    static List<EurekaApplication> all(AuthorizedNamespaceView view) {
+    static List<EurekaApplication> all(EurekaRegionView from) {
+        AuthorizedNamespaceView view = from.view();
         CatalogView catalog = view.from().view();
         Map<String, EurekaApplication> byName = new TreeMap<>();
         view.forEachService((service, revision) -> byName.computeIfAbsent(
                         EurekaListEntry.Name.appOf(service.service()),
-                        name -> new EurekaApplication(name, new ArrayList<>(1), catalog))
+                        name -> new EurekaApplication(name, new ArrayList<>(1), catalog, from.region()))
                 .versions()
-                .add(new ServiceVersion(service, revision)));
+                .add(new ServiceVersion(service, revision, from.region())));
         return List.copyOf(byName.values());
     }
 
@@ -44,15 +46,21 @@ record EurekaApplication(String name, List<ServiceVersion> versions, CatalogView
     }
 
     List<EurekaListEntry> instances() {
-        return EurekaListEntry.sorted(
-                versions.stream().flatMap(version -> view.instancesOf(version.service()).stream()));
+        List<EurekaListEntry> all = EurekaListEntry.sorted(versions.stream()
+                .flatMap(version -> view.instancesOf(version.service()).stream())
+                .filter(region::lists));
+        return region.equals(EurekaRegion.LOCAL)
+                ? all
+                : all.stream().map(listed -> listed.in(region)).toList();
     }
 
     /** Returns the instance with this id, choosing among duplicates as {@link #instances} does. */
     Optional<InstanceView> find(String id) {
         for (int i = versions.size() - 1; i >= 0; i--) {
-            Optional<InstanceView> found =
-                    view.find(new InstanceKey(versions.get(i).service(), id)).filter(EurekaListEntry::isListable);
+            Optional<InstanceView> found = view.find(
+                            new InstanceKey(versions.get(i).service(), id))
+                    .filter(EurekaListEntry::isListable)
+                    .filter(region::lists);
             if (found.isPresent()) {
                 return found;
             }

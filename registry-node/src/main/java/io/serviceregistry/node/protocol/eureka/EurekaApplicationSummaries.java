@@ -31,7 +31,9 @@ final class EurekaApplicationSummaries {
             long sinceMillis,
             List<ModifiedInstance> recent) {}
 
-    private final BoundedCache<String, Summary> cache;
+    private record Key(String region, String app) {}
+
+    private final BoundedCache<Key, Summary> cache;
 
     EurekaApplicationSummaries(long maxBytes) {
         this.cache = new BoundedCache<>(
@@ -45,7 +47,9 @@ final class EurekaApplicationSummaries {
         Predicate<Summary> isCurrent = cached ->
                 cached.sinceMillis() <= sinceMillis && cached.versions().equals(app.versions());
         Supplier<Summary> summarize = () -> summarize(app, sinceMillis);
-        return app.isCacheable() ? cache.get(app.name(), isCurrent, summarize) : summarize.get();
+        return app.isCacheable()
+                ? cache.get(new Key(app.region().name(), app.name()), isCurrent, summarize)
+                : summarize.get();
     }
 
     private static Summary summarize(EurekaApplication app, long sinceMillis) {

@@ -7,17 +7,18 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import io.serviceregistry.node.api.cluster.StateVersion;
-import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
 import io.serviceregistry.node.api.view.AuthorizedNamespaceView.VisibilityKey;
 import io.serviceregistry.node.net.limits.ResponseMemoryException;
 import io.serviceregistry.node.protocol.common.ApiErrors;
+import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import io.serviceregistry.node.protocol.http.MemoryLimitedResponses;
 import io.serviceregistry.node.protocol.http.SharedResponseCache;
 import io.serviceregistry.node.protocol.http.SharedResponseCache.Content;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -39,7 +40,8 @@ final class EurekaFetchHandler {
     private static final int PLAIN_BYTES = 1 << 10;
     private static final int GZIP_BYTES = 128;
 
-    private record Key(EurekaQuery query, EurekaResponseFormat format, boolean gzip, VisibilityKey audience) {}
+    private record Key(
+            EurekaQuery query, EurekaResponseFormat format, boolean gzip, Map<EurekaRegion, VisibilityKey> audience) {}
 
     private final SharedResponseCache responses;
     private final EurekaListEncoder encoder;
@@ -54,20 +56,26 @@ final class EurekaFetchHandler {
         this.summaries = new EurekaApplicationSummaries(maxBytes / 8);
     }
 
+    /** Responds with the instances of the given regions, the first of which is the local one. */
     CompletableFuture<HttpResponse> respond(
             ServiceRequestContext ctx,
             EurekaQuery query,
             EurekaResponseFormat format,
             boolean gzip,
-            AuthorizedNamespaceView view) {
-        Key key = new Key(query, format, gzip, view.visibilityKey());
-        StateVersion state = view.from().state();
-        long instances = query.kind() == EurekaQuery.Kind.INSTANCE
-                ? 16
-                : view.from().view().size();
-        long version = query.version(state.revision(), state.timeMillis());
+            List<EurekaRegionView> regions) {
+        Map<EurekaRegion, VisibilityKey> audience = new HashMap<>();
+        long revision = 0;
+        long size = 0;
+        for (EurekaRegionView from : regions) {
+            audience.put(from.region(), from.view().visibilityKey());
+            revision += from.view().from().state().revision();
+            size += from.view().from().view().size();
+        }
+        Key key = new Key(query, format, gzip, audience);
+        long instances = query.kind() == EurekaQuery.Kind.INSTANCE ? 16 : size;
+        long version = query.version(revision, regions);
         long estimatedBytes = instances * (gzip ? GZIP_BYTES : PLAIN_BYTES);
-        var shared = responses.get(ctx, key, version, estimatedBytes, () -> content(key, view));
+        var shared = responses.get(ctx, key, version, estimatedBytes, () -> content(key, regions));
         if (!shared.isDone()) {
             Runnable timeOut = () -> shared.completeExceptionally(new TimeoutException());
             ScheduledExecutorService timer = ctx.eventLoop().withoutContext();
@@ -90,12 +98,16 @@ final class EurekaFetchHandler {
                 : EurekaResponses.failure(cause);
     }
 
-    private Content content(Key key, AuthorizedNamespaceView view) {
+    private Content content(Key key, List<EurekaRegionView> regions) {
         EurekaQuery query = key.query();
-        EurekaQuery.Result result = query.evaluate(view, vips, summaries);
+        EurekaQuery.Result local = query.evaluate(regions.get(0), vips, summaries);
         // on a wrongly empty list, a client would drop its cached instances
-        view.from().requireKnown(() -> !result.hash().isEmpty());
-        long version = query.version(result.revision(), view.from().state().timeMillis());
+        regions.get(0).view().from().requireKnown(() -> !local.hash().isEmpty());
+        EurekaQuery.Result result = regions.stream()
+                .skip(1)
+                .map(remote -> query.evaluate(remote, vips, summaries))
+                .reduce(local, EurekaQuery.Result::plus);
+        long version = query.version(result.revision(), regions);
         List<DeflatedChunk> parts = encoder.encode(query.kind(), result, key.format());
         if (parts.isEmpty()) {
             return new Content(version, ResponseHeaders.of(HttpStatus.NOT_FOUND), out -> {});

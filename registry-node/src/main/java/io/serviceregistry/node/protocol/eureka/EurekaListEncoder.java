@@ -6,8 +6,11 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Encodes Eureka's instance lists in compressed chunks, and caches the chunks. Chunk boundaries are content-defined: they depend on the
@@ -30,10 +33,14 @@ final class EurekaListEncoder {
     /** The multiplier of Fibonacci hashing, which spreads the hash codes of sequentially numbered names. */
     private static final int GOLDEN_RATIO = 0x9E3779B9;
 
+    /** Differs from the name of every application, so that the next instance starts a new one. */
+    private static final String ANOTHER_APP = "/";
+
     private record ChunkKey(EurekaResponseFormat format, String previousApp, List<EurekaListEntry.Version> instances) {}
 
     /** The cache key of a section of the full list. It has no revisions, so a new version of a section replaces the previous one. */
-    private record SectionKey(EurekaResponseFormat format, String previousApp, String lastApp, int applications) {}
+    private record SectionKey(
+            EurekaResponseFormat format, String previousApp, String lastApp, int applications, Set<String> regions) {}
 
     private record Section(List<EurekaApplication.ServiceVersion> versions, List<DeflatedChunk> chunks) {
         long bytes() {
@@ -64,8 +71,22 @@ final class EurekaListEncoder {
                         .toList();
             case APP -> instances.isEmpty() ? List.of() : application(chunks("", instances, format), format);
             case ALL -> list(result, sections(result.applications(), format), format);
-            case DELTA, VIP, SECURE_VIP -> list(result, chunks("", instances, format), format);
+            case DELTA -> list(result, chunksByRegion(instances, format), format);
+            case VIP, SECURE_VIP -> list(result, chunks("", instances, format), format);
         };
+    }
+
+    /**
+     * Encodes a delta with separate applications for each region, whereas the full list must have one application per name. If an
+     * application is new to a region, the Netflix client adds it to that region with all the instances that it has in the delta.
+     */
+    private List<DeflatedChunk> chunksByRegion(Collection<EurekaListEntry> instances, EurekaResponseFormat format) {
+        List<DeflatedChunk> parts = new ArrayList<>();
+        instances.stream()
+                .collect(Collectors.groupingBy(EurekaListEntry::region, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .forEach(region -> parts.addAll(chunks(parts.isEmpty() ? "" : ANOTHER_APP, region, format)));
+        return parts;
     }
 
     private static List<DeflatedChunk> application(List<DeflatedChunk> chunks, EurekaResponseFormat format) {
@@ -110,7 +131,11 @@ final class EurekaListEncoder {
     private List<DeflatedChunk> section(
             String previousApp, List<EurekaApplication> applications, EurekaResponseFormat format) {
         SectionKey key = new SectionKey(
-                format, previousApp, applications.get(applications.size() - 1).name(), applications.size());
+                format,
+                previousApp,
+                applications.get(applications.size() - 1).name(),
+                applications.size(),
+                applications.stream().map(app -> app.region().name()).collect(Collectors.toSet()));
         List<EurekaApplication.ServiceVersion> versions = new ArrayList<>();
         boolean cacheable = true;
         for (EurekaApplication app : applications) {

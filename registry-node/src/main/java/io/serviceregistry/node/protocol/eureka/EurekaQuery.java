@@ -1,15 +1,18 @@
 package io.serviceregistry.node.protocol.eureka;
 
 import io.serviceregistry.node.api.view.AuthorizedNamespaceView;
+import io.serviceregistry.node.api.view.AuthorizedReadView;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.protocol.eureka.EurekaApplicationSummaries.Summary;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry.Name;
+import io.serviceregistry.node.protocol.eureka.model.EurekaRegion;
 import io.serviceregistry.node.protocol.eureka.model.EurekaVipIndex;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A read request of the Eureka API: the full list, the delta, a VIP, an application or an instance.
@@ -29,7 +33,7 @@ record EurekaQuery(Kind kind, String app, String name) {
     static final long DELTA_RETENTION_MILLIS = 180_000;
 
     /** How much longer a change may stay in the delta, so that a delta response can be reused. */
-    private static final long DELTA_STEP_MILLIS = 10_000;
+    static final long DELTA_STEP_MILLIS = 10_000;
 
     enum Kind {
         ALL,
@@ -45,62 +49,93 @@ record EurekaQuery(Kind kind, String app, String name) {
      *
      * @param applications the applications of the full list, which are encoded as a whole; empty for other queries
      * @param instances the instances of any other query
-     * @param hash the {@code apps__hashcode}: the number of instances per status that an up-to-date client has
-     * @param revision the revision up to which the result is complete
+     * @param counts the number of instances per status that an up-to-date client has
+     * @param revision the revision up to which the result is complete, or the sum of these revisions for several regions
      */
     record Result(
-            List<SizedApplication> applications, Collection<EurekaListEntry> instances, String hash, long revision) {}
+            List<SizedApplication> applications,
+            Collection<EurekaListEntry> instances,
+            EurekaStatusCounts counts,
+            long revision) {
+        /** Returns the {@code apps__hashcode}. */
+        String hash() {
+            return counts.hash();
+        }
+
+        /** Returns the result for this region and another one. Applications with the same name become adjacent. */
+        Result plus(Result other) {
+            EurekaStatusCounts sum = new EurekaStatusCounts();
+            sum.add(counts);
+            sum.add(other.counts);
+            return new Result(
+                    Stream.concat(applications.stream(), other.applications.stream())
+                            .sorted(Comparator.comparing(
+                                    app -> app.application().name()))
+                            .toList(),
+                    Stream.concat(instances.stream(), other.instances.stream()).toList(),
+                    sum,
+                    revision + other.revision);
+        }
+    }
 
     /** An application and its number of listed instances, which is at least one. */
     record SizedApplication(EurekaApplication application, int size) {}
 
-    /** Returns a number that increases whenever the result of this query may change. */
-    long version(long revision, long timeMillis) {
-        return revision + (kind == Kind.DELTA ? timeMillis / DELTA_STEP_MILLIS : 0);
+    /** Returns a number that increases whenever the result of this query may change. {@code revision} is the sum over the regions. */
+    long version(long revision, List<EurekaRegionView> regions) {
+        long version = revision;
+        for (EurekaRegionView from : regions) {
+            version += kind == Kind.DELTA ? Math.floorDiv(from.sinceMillis(), DELTA_STEP_MILLIS) : 0;
+        }
+        return version;
     }
 
-    Result evaluate(AuthorizedNamespaceView view, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
-        long sinceMillis = view.from().state().timeMillis() - DELTA_RETENTION_MILLIS;
+    Result evaluate(EurekaRegionView from, EurekaVipIndex vips, EurekaApplicationSummaries summaries) {
         return switch (kind) {
-            case ALL -> all(view, summaries, sinceMillis);
-            case DELTA -> delta(view, summaries, sinceMillis);
-            case VIP, SECURE_VIP, APP, INSTANCE -> selection(view, vips);
+            case ALL -> all(from, summaries);
+            case DELTA -> delta(from, summaries);
+            case VIP, SECURE_VIP, APP, INSTANCE -> selection(from.view(), from.region(), vips);
         };
     }
 
-    private static Result all(AuthorizedNamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
+    private static Result all(EurekaRegionView from, EurekaApplicationSummaries summaries) {
         List<SizedApplication> nonEmpty = new ArrayList<>();
         EurekaStatusCounts counts = new EurekaStatusCounts();
-        for (EurekaApplication app : EurekaApplication.all(view)) {
-            Summary summary = summaries.of(app, sinceMillis);
+        for (EurekaApplication app : EurekaApplication.all(from)) {
+            Summary summary = summaries.of(app, from.sinceMillis());
             counts.add(summary.counts());
             if (summary.size() > 0) {
                 nonEmpty.add(new SizedApplication(app, summary.size()));
             }
         }
         return new Result(
-                nonEmpty, List.of(), counts.hash(), view.from().state().revision());
+                nonEmpty, List.of(), counts, from.view().from().state().revision());
     }
 
-    private Result selection(AuthorizedNamespaceView view, EurekaVipIndex vips) {
+    private Result selection(AuthorizedNamespaceView view, EurekaRegion region, EurekaVipIndex vips) {
         Set<String> apps = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         view.forEachService((service, revision) -> {
-            if (matchesService(service, revision, view.from().view(), vips)) {
+            if (matchesService(
+                    new EurekaApplication.ServiceVersion(service, revision, region),
+                    view.from().view(),
+                    vips)) {
                 apps.add(service.service());
             }
         });
         List<EurekaListEntry> matching = EurekaListEntry.sorted(view.instances(apps::contains)).stream()
                 .filter(this::matches)
+                .map(listed -> listed.in(region))
                 .toList();
         long revision = view.from().state().revision();
-        return new Result(List.of(), matching, EurekaStatusCounts.of(matching).hash(), revision);
+        return new Result(List.of(), matching, EurekaStatusCounts.of(matching), revision);
     }
 
-    private boolean matchesService(ServiceKey service, long revision, CatalogView view, EurekaVipIndex vips) {
+    private boolean matchesService(EurekaApplication.ServiceVersion version, CatalogView view, EurekaVipIndex vips) {
+        ServiceKey service = version.service();
         boolean named = app.isEmpty() || service.service().equalsIgnoreCase(app);
         return switch (kind) {
             case ALL, DELTA, APP -> named;
-            case VIP, SECURE_VIP -> vips.of(service, revision, view).contains(name);
+            case VIP, SECURE_VIP -> vips.of(service, version, view).contains(name);
             case INSTANCE -> named && view.find(new InstanceKey(service, name)).isPresent();
         };
     }
@@ -119,8 +154,9 @@ record EurekaQuery(Kind kind, String app, String name) {
      * change history, which a node lacks after loading a snapshot. A client that misses a removal detects the hash code mismatch and
      * fetches the full list.
      */
-    private static Result delta(AuthorizedNamespaceView view, EurekaApplicationSummaries summaries, long sinceMillis) {
-        AuthorizedNamespaceView.RecentChanges recent = view.changesSince(sinceMillis);
+    private static Result delta(EurekaRegionView from, EurekaApplicationSummaries summaries) {
+        long sinceMillis = from.sinceMillis();
+        AuthorizedNamespaceView.RecentChanges recent = from.view().changesSince(sinceMillis);
         SortedMap<Name, EurekaListEntry> delta = EurekaListEntry.previousVersions(recent.changes());
         Set<String> reweighted = recent.changes().stream()
                 .filter(change -> EurekaListEntry.hasFractionalWeight(change.before())
@@ -130,7 +166,7 @@ record EurekaQuery(Kind kind, String app, String name) {
         Map<String, Set<String>> changedIds = delta.keySet().stream()
                 .collect(Collectors.groupingBy(Name::app, Collectors.mapping(Name::id, Collectors.toSet())));
         EurekaStatusCounts counts = new EurekaStatusCounts();
-        for (EurekaApplication app : EurekaApplication.all(view)) {
+        for (EurekaApplication app : EurekaApplication.all(from)) {
             Summary summary = summaries.of(app, sinceMillis);
             counts.add(summary.counts());
             List<EurekaListEntry> current = reweighted.contains(app.name())
@@ -138,7 +174,14 @@ record EurekaQuery(Kind kind, String app, String name) {
                     : changed(app, summary, changedIds.getOrDefault(app.name(), Set.of()), sinceMillis);
             current.forEach(listed -> delta.put(listed.name(), listed));
         }
-        return new Result(List.of(), delta.values(), counts.hash(), recent.revision());
+        delta.replaceAll((name, listed) -> listed.in(from.region()));
+        // The history of a mirror ends at its last change, which can stay behind the revision of its view.
+        AuthorizedReadView read = from.view().from();
+        return new Result(
+                List.of(),
+                delta.values(),
+                counts,
+                read.origin().isLocal() ? recent.revision() : read.state().revision());
     }
 
     /** Returns the application's instances that were changed since the given registry time, or whose ids are in {@code changedIds}. */

@@ -16,7 +16,6 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.serviceregistry.node.api.ApiOperations;
 import io.serviceregistry.node.api.error.FieldValidationException;
-import io.serviceregistry.node.api.request.ReadConsistencyParameters;
 import io.serviceregistry.node.core.catalog.InstanceKey;
 import io.serviceregistry.node.protocol.eureka.EurekaQuery.Kind;
 import io.serviceregistry.node.protocol.eureka.model.EurekaInstance;
@@ -25,7 +24,6 @@ import io.serviceregistry.node.protocol.eureka.model.EurekaListEntry;
 import io.serviceregistry.node.protocol.eureka.model.EurekaMapper;
 import io.serviceregistry.node.protocol.http.BusyPollingDetector;
 import io.serviceregistry.node.protocol.http.HttpRoutes;
-import io.serviceregistry.node.protocol.http.StalenessHeader;
 import io.serviceregistry.node.time.Clock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +51,7 @@ final class EurekaRoutes implements HttpRoutes {
     private final EurekaPeerTracker peers;
     private final Clock clock;
     private final Executor bodyExecutor;
+    private final EurekaRegions regions;
     private final EurekaFetchHandler fetches;
     private final EurekaHeartbeatBatcher heartbeats;
 
@@ -68,6 +67,7 @@ final class EurekaRoutes implements HttpRoutes {
         this.clock = context.clock();
         this.bodyExecutor = bodyExecutor;
         this.heartbeats = new EurekaHeartbeatBatcher(operations.watches()::now);
+        this.regions = new EurekaRegions(context);
         this.fetches = new EurekaFetchHandler(
                 encoderThread, (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / CACHE_HEAP_DIVISOR));
     }
@@ -138,13 +138,15 @@ final class EurekaRoutes implements HttpRoutes {
                 ? EurekaMapper.key(namespace, "", call.id()).instanceId()
                 : call.pathParameter("vip");
         EurekaQuery query = new EurekaQuery(kind, call.pathParameter("app"), name);
-        return operations
-                .discovery()
-                .catalog()
-                .namespace(call.caller(), namespace, ReadConsistencyParameters.LOCAL)
-                .thenCompose(view -> fetches.respond(
-                                ctx, query, EurekaResponseFormat.accepted(call.headers()), call.acceptsGzip(), view)
-                        .thenApply(response -> StalenessHeader.addTo(response, view.from())));
+        String remotes = kind == Kind.ALL || kind == Kind.DELTA ? call.query().get("regions", "") : "";
+        return regions.read(call.caller(), remotes)
+                .thenCompose(read -> fetches.respond(
+                                ctx,
+                                query,
+                                EurekaResponseFormat.accepted(call.headers()),
+                                call.acceptsGzip(),
+                                read.views())
+                        .thenApply(read::addHeadersTo));
     }
 
     private EurekaInstanceWriter instance(EurekaRequest call) {

@@ -225,12 +225,16 @@ class EurekaFetchHandlerTest {
         EurekaQuery all = new EurekaQuery(EurekaQuery.Kind.ALL, "", "");
         List<DeflatedChunk> before = encoder.encode(
                 all.kind(),
-                all.evaluate(api.view(), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
+                all.evaluate(
+                        EurekaRegionView.local(api.view()), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
                 EurekaResponseFormat.JSON);
         api.apply(Fixtures.updateStatus("orders/300", 0, DeclaredInstanceStatus.DOWN));
         assertThat(encoder.encode(
                         all.kind(),
-                        all.evaluate(api.view(), new EurekaVipIndex(0), new EurekaApplicationSummaries(0)),
+                        all.evaluate(
+                                EurekaRegionView.local(api.view()),
+                                new EurekaVipIndex(0),
+                                new EurekaApplicationSummaries(0)),
                         EurekaResponseFormat.JSON))
                 .hasSizeGreaterThan(4)
                 .filteredOn(part -> !before.contains(part))
@@ -270,7 +274,7 @@ class EurekaFetchHandlerTest {
     }
 
     private List<EurekaApplicationSummaries.Summary> summaries(EurekaApplicationSummaries summaries) {
-        return EurekaApplication.all(api.view()).stream()
+        return EurekaApplication.all(EurekaRegionView.local(api.view())).stream()
                 .map(app -> summaries.of(app, 0))
                 .toList();
     }

@@ -29,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  * @param weightUnit the registry weight that is listed as 1 in the instance's application
  * @param deleted true if a delta reports the instance as deleted
  */
-public record EurekaListEntry(Name name, InstanceView view, int weightUnit, boolean deleted) {
+public record EurekaListEntry(Name name, InstanceView view, int weightUnit, boolean deleted, EurekaRegion region) {
+    /** Creates an entry of the local catalog. */
+    public EurekaListEntry(Name name, InstanceView view, int weightUnit, boolean deleted) {
+        this(name, view, weightUnit, deleted, EurekaRegion.LOCAL);
+    }
+
     /** The key by which Eureka clients identify an instance. Services whose names differ only in case form one application. */
     public record Name(String app, String id) implements Comparable<Name> {
         public static Name of(InstanceKey key) {
@@ -48,7 +53,8 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
     }
 
     /** The version of a list entry. Entries with equal versions have the same encoding. */
-    public record Version(long leaseId, long revision, boolean selfPreserved, int weightUnit, boolean deleted) {}
+    public record Version(
+            long leaseId, long revision, boolean selfPreserved, int weightUnit, boolean deleted, EurekaRegion region) {}
 
     /**
      * Returns the entries sorted by name, without duplicate names. Weights are divided by 100 only if all weights of the application are
@@ -109,12 +115,17 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
                 || !view.instance().spec().endpoints().isEmpty();
     }
 
+    public EurekaListEntry in(EurekaRegion other) {
+        return other.equals(region) ? this : new EurekaListEntry(name, view, weightUnit, deleted, other);
+    }
+
     public Instance instance() {
         return view.instance();
     }
 
     public Version version() {
-        return new Version(instance().leaseId(), instance().modifiedRevision(), view.preserved(), weightUnit, deleted);
+        return new Version(
+                instance().leaseId(), instance().modifiedRevision(), view.preserved(), weightUnit, deleted, region);
     }
 
     public EurekaStatus status() {
@@ -151,6 +162,7 @@ public record EurekaListEntry(Name name, InstanceView view, int weightUnit, bool
 
     public ObjectNode json() {
         String change = instance().reason() == ChangeReason.REGISTERED ? "ADDED" : "MODIFIED";
-        return toEureka().json().put("actionType", deleted ? "DELETED" : change); // the JSON tree is a private copy
+        return region.mark(toEureka().json())
+                .put("actionType", deleted ? "DELETED" : change); // the JSON tree is a private copy
     }
 }

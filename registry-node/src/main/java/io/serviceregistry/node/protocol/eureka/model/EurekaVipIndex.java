@@ -49,9 +49,9 @@ public final class EurekaVipIndex {
         return aliases;
     }
 
-    /** Returns the VIPs of a service, including its own name. {@code revision} is the revision of the service's last change in the view. */
-    public Set<String> of(ServiceKey service, long revision, CatalogView view) {
-        return cache.getVersion(service, revision, () -> {
+    /** Returns the VIPs of a service, including its own name. {@code version} must change whenever the service does. */
+    public Set<String> of(ServiceKey service, Object version, CatalogView view) {
+        return cache.getVersion(service, version, () -> {
             Set<String> vips = new HashSet<>(Set.of(service.service()));
             view.instancesOf(service).stream()
                     .map(InstanceView::instance)
