@@ -141,11 +141,15 @@ enum ProtocolReader {
     }
 
     /** Queries the node with the JDK's DNS resolver, which shares no code with the node's DNS server. */
-    @SuppressWarnings("BanJNDI") // queries only the test's own node, and only for text
     static List<String> records(NodeEndpoints target, String name, String type) throws NamingException {
+        return records(target.dnsPort(), name, type);
+    }
+
+    @SuppressWarnings("BanJNDI") // queries only the test's own node, and only for text
+    static List<String> records(int dnsPort, String name, String type) throws NamingException {
         Properties settings = new Properties();
         settings.setProperty(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
-        settings.setProperty(Context.PROVIDER_URL, "dns://127.0.0.1:" + target.dnsPort());
+        settings.setProperty(Context.PROVIDER_URL, "dns://127.0.0.1:" + dnsPort);
         DirContext resolver = new InitialDirContext(settings);
         try {
             Attribute found = resolver.getAttributes(name, new String[] {type}).get(type);
