@@ -42,7 +42,9 @@ final class MirrorWiring implements ChangeSubscriber {
     /** True once there may be a mirror or a mirror file to delete. Confined to the deliveries of the subscription. */
     private boolean inUse;
 
-    private @Nullable RemoteLinks links; // guarded by this
+    // Guarded by this.
+    private @Nullable RemoteLinks links;
+    private boolean closed;
 
     MirrorWiring(
             NodeConfig config,
@@ -89,6 +91,7 @@ final class MirrorWiring implements ChangeSubscriber {
 
     /** Stops all imports. The future completes once the mirrors are saved. */
     synchronized CompletableFuture<Void> close() {
+        closed = true;
         return links == null ? CompletableFuture.completedFuture(null) : links.close();
     }
 
@@ -108,6 +111,9 @@ final class MirrorWiring implements ChangeSubscriber {
                             settings.maxInstances(),
                             Math.min(settings.maxBytes(), Runtime.getRuntime().maxMemory() / HEAP_DIVISOR)),
                     new MirrorFiles(directory, threads.mirrorFiles(), clock));
+            if (closed) {
+                var unused = links.close();
+            }
         }
         return links;
     }

@@ -48,6 +48,10 @@ final class LinkCheck {
                     readAll(connection);
                 } catch (MirrorImportException e) {
                     onFailure(e.failure());
+                } catch (
+                        RuntimeException
+                                e) { // the settings come from a caller, which must not be able to stop the node
+                    onFailure(new LinkFailure(Kind.PROTOCOL, "the settings cannot be used to call " + address));
                 }
             }
         }

@@ -53,10 +53,19 @@ record LinkFailureClassifier(RemoteCluster remote, String address, String namesp
         }
     }
 
+    /** Returns true if gRPC has cancelled a call because a response was too large or could not be parsed. */
+    static boolean isUnreadableResponse(Status status) {
+        return has(status, InvalidProtocolBufferException.class)
+                || String.valueOf(status.getDescription()).contains("message exceeds maximum size");
+    }
+
     LinkFailure classify(Status status, Metadata trailers) {
         ErrorReason reason = reasonOf(trailers);
         if (reason != ErrorReason.ERROR_REASON_UNSPECIFIED) {
             return ofRegistryError(reason);
+        }
+        if (isUnreadableResponse(status)) {
+            return failure(Kind.PROTOCOL, "sent a message that is malformed or too large; " + GRPC_PORT);
         }
         return findNetworkFailure(status).or(() -> findTlsFailure(status)).orElseGet(() -> ofStatus(status));
     }
@@ -112,8 +121,9 @@ record LinkFailureClassifier(RemoteCluster remote, String address, String namesp
         if (has(status, CertificateExpiredException.class) || has(status, CertificateNotYetValidException.class)) {
             problem = "has a certificate that is expired or not yet valid; renew it, or correct the clocks";
         } else if (has(status, CertPathBuilderException.class) || has(status, CertPathValidatorException.class)) {
-            problem = "has a certificate that " + (remote.caPem().isEmpty() ? "no CA of the JVM" : "another CA")
-                    + " has signed; give the CA of the remote cluster with --remote-ca";
+            problem = "has a certificate that is not signed by "
+                    + (remote.caPem().isEmpty() ? "a CA that the JVM trusts" : "the CA of the link")
+                    + "; give the CA of the remote cluster with --remote-ca";
         } else if (has(status, CertificateException.class)) {
             problem = "has a certificate that is not valid for "
                     + (remote.serverName().isEmpty() ? "this host name" : "the host name " + remote.serverName())

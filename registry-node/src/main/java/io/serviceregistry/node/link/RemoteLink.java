@@ -25,11 +25,13 @@ final class RemoteLink {
     private int nextAddress;
     private boolean withCertificate;
     private @Nullable RemoteConnection connection;
+    private long lastSnapshotPartNanos;
 
     RemoteLink(RemoteCluster remote, LinkContext context, EventLoopGroup loop) {
         this.remote = remote;
         this.context = context;
         this.loop = loop;
+        this.lastSnapshotPartNanos = context.clock().monotonicNanos();
         this.nextAddress = context.random().nextInt(remote.addresses().size()); // spreads the local nodes
         this.withCertificate = remote.token().isEmpty() && RemoteConnection.canOfferCertificate(remote, context);
     }
@@ -62,6 +64,15 @@ final class RemoteLink {
         }
         sessions.add(session);
         return connection;
+    }
+
+    void onSnapshotPart(long nowNanos) {
+        lastSnapshotPartNanos = nowNanos;
+    }
+
+    /** Returns true if any mirror of this remote has received a part of a snapshot after the given time. */
+    boolean hasReceivedSnapshotSince(long nanos) {
+        return lastSnapshotPartNanos - nanos > 0;
     }
 
     /** Closes the connection if no other session uses it. */

@@ -14,16 +14,15 @@ import io.serviceregistry.node.core.catalog.OverrideScope;
 import io.serviceregistry.node.core.catalog.ProbeSpec;
 import io.serviceregistry.node.core.catalog.StatusOverride;
 import io.serviceregistry.node.core.catalog.ZoneKey;
+import io.serviceregistry.node.core.catalog.command.ReportCheck;
 import io.serviceregistry.node.core.common.ServiceKey;
 import io.serviceregistry.node.mirror.MirrorImportException;
 import io.serviceregistry.node.mirror.RemotePosition;
 import io.serviceregistry.node.protocol.common.ProtoEnumMapper;
 import io.serviceregistry.node.protocol.grpc.service.InstanceProtoMapper;
 import io.serviceregistry.node.protocol.grpc.service.InstanceSpecProtoMapper;
-import io.serviceregistry.proto.v1.Check;
 import io.serviceregistry.proto.v1.EffectiveStatus;
 import io.serviceregistry.proto.v1.ResponseHeader;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,29 +90,40 @@ final class RemoteMessageDecoder {
     }
 
     private static InstanceSpec spec(io.serviceregistry.proto.v1.InstanceSpec message) {
-        // The placeholders of hidden header values may be longer than the values, and so exceed the size limit.
-        io.serviceregistry.proto.v1.InstanceSpec.Builder blanked = message.toBuilder();
-        Map<String, Long> sinceMillis = new HashMap<>();
-        for (int i = 0; i < Math.min(message.getChecksCount(), InstanceValidator.MAX_CHECKS); i++) {
-            Check check = message.getChecks(i);
-            sinceMillis.put(check.getName(), number("since_millis", check.getSinceMillis()));
-            for (String header : check.getProbe().getHeadersMap().keySet()) {
-                blanked.getChecksBuilder(i).getProbeBuilder().putHeaders(header, "");
+        FieldValidator.count("spec.checks", message.getChecksCount(), InstanceValidator.MAX_CHECKS);
+        InstanceSpec.Builder received = InstanceSpecProtoMapper.fromSchema("spec", message);
+        List<HealthCheck> unchecked = received.checks();
+        InstanceSpec spec = InstanceValidator.spec("spec", received.checks(List.of()));
+        Map<String, HealthCheck> checks = new HashMap<>();
+        for (int i = 0; i < unchecked.size(); i++) {
+            HealthCheck check =
+                    check(spec.key(), unchecked.get(i), message.getChecks(i).getSinceMillis());
+            if (checks.put(check.name(), check) != null) {
+                throw MirrorImportException.invalid("an instance has a health check twice");
             }
         }
-        InstanceSpec spec = InstanceValidator.spec("spec", InstanceSpecProtoMapper.fromSchema("spec", blanked.build()));
-        List<HealthCheck> checks = new ArrayList<>();
-        for (HealthCheck check : spec.checks()) {
-            ProbeSpec probe = check.probe();
-            checks.add(new HealthCheck(
-                    check.name(),
-                    check.status(),
-                    check.output(),
-                    probe == null ? null : probe.withoutSecrets(),
-                    check.removeAfterMillis(),
-                    sinceMillis.getOrDefault(check.name(), HealthCheck.NO_TIMESTAMP)));
-        }
-        return checks.isEmpty() ? spec : spec.withChecks(checks);
+        return checks.isEmpty() ? spec : spec.withChecks(List.copyOf(checks.values()));
+    }
+
+    /** Validates one check at a time, because checks that were added one by one may together exceed the limit of a registration. */
+    private static HealthCheck check(InstanceKey key, HealthCheck check, long sinceMillis) {
+        ProbeSpec received = check.probe();
+        // The placeholders of hidden header values may be longer than the values, and so exceed the size limit.
+        ProbeSpec probe = InstanceValidator.report(new ReportCheck(
+                        key,
+                        0,
+                        check.name(),
+                        check.status(),
+                        check.output(),
+                        received == null ? null : received.withHeaderValues("")))
+                .probe();
+        return new HealthCheck(
+                check.name(),
+                check.status(),
+                check.output(),
+                probe == null ? null : probe.withoutSecrets(),
+                InstanceValidator.removeAfterMillis("spec.checks", check.removeAfterMillis()),
+                number("spec.checks.since_millis", sinceMillis));
     }
 
     private static StatusOverride override(InstanceKey instance, io.serviceregistry.proto.v1.Override message) {

@@ -102,7 +102,15 @@ final class WatchSession {
                 .read(
                         namespace,
                         position -> run(() -> onRead(startNanos, position)),
-                        failure -> run(() -> fail(failure)));
+                        failure -> run(() -> onReadFailure(startNanos, failure)));
+    }
+
+    private void onReadFailure(long startNanos, LinkFailure failure) {
+        if (failure.kind() == Kind.UNREACHABLE && link.hasReceivedSnapshotSince(startNanos)) {
+            read(); // on a slow link, the response waits behind the data of a snapshot
+        } else {
+            fail(failure);
+        }
     }
 
     private void onRead(long startNanos, RemotePosition position) {
@@ -174,6 +182,9 @@ final class WatchSession {
         long nowNanos = context.clock().monotonicNanos();
         if (applier.apply(message)) {
             lastMessageNanos = nowNanos;
+            if (message.hasSnapshot()) {
+                link.onSnapshotPart(nowNanos);
+            }
         }
         if (message.hasSynced()) {
             followingSinceNanos = nowNanos;
@@ -187,6 +198,9 @@ final class WatchSession {
         }
         if (!from.equals(stream)) {
             return;
+        }
+        if (LinkFailureClassifier.isUnreadableResponse(status)) {
+            throw MirrorImportException.invalid("a message is malformed or too large");
         }
         switch (LinkFailureClassifier.reasonOf(trailers)) {
             case ERROR_REASON_REVISION_IN_FUTURE -> {

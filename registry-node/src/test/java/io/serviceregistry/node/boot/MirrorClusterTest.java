@@ -20,6 +20,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +66,20 @@ class MirrorClusterTest {
         var after = clusters.nodes(EAST).status("n1").getHeader();
         assertThat(shop(NORTH).getInstances()).isEqualTo(instances + 100);
         assertThat(after.getRevision()).isEqualTo(before.getRevision());
+        // The local leader appends a few entries by itself as time passes.
+        assertThat(after.getLogIndex() - before.getLogIndex()).isLessThan(100);
+    }
+
+    @Test
+    void aQuietNamespaceOfABusyRemoteNeverBecomesStale() {
+        clusters.awaitMirrored(NORTH);
+        AtomicInteger changes = new AtomicInteger();
+
+        // Longer than the stale limit, and shorter than the interval of the remote's own bookmarks.
+        patiently().during(SharedFederation.STALE_AFTER.plusMillis(500)).untilAsserted(() -> {
+            clusters.register(NORTH, "unmirrored", "busy", "b1", "http://10.0.0.1:" + changes.incrementAndGet());
+            assertThat(clusters.mirrors(NORTH)).allMatch(mirror -> mirror.getState() == MirrorState.MIRROR_STATE_FRESH);
+        });
     }
 
     @Test

@@ -73,8 +73,13 @@ public record ProbeSpec(
 
     /** Returns a copy with all header values redacted. */
     public ProbeSpec withoutSecrets() {
+        return withHeaderValues(REDACTED);
+    }
+
+    /** Returns a copy in which every header has the given value. */
+    public ProbeSpec withHeaderValues(String replacement) {
         SortedMap<String, String> hidden = new TreeMap<>(headers);
-        hidden.replaceAll((name, value) -> REDACTED);
+        hidden.replaceAll((name, value) -> replacement);
         return new ProbeSpec(
                 kind,
                 endpoint,

@@ -1,0 +1,39 @@
+package io.serviceregistry.node.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.netty.channel.ConnectTimeoutException;
+import io.serviceregistry.node.mirror.LinkFailure;
+import java.net.UnknownHostException;
+import org.junit.jupiter.api.Test;
+
+/** Covers the failures that a test on loopback cannot cause. The cluster tests of mirrors cover the others. */
+class LinkFailureClassifierTest {
+    private final LinkFailureClassifier classifier =
+            new LinkFailureClassifier(MirrorFixture.remote("west:7401", ""), "west:7401", "default", false);
+
+    @Test
+    void namesAnUnknownHostAndAConnectionTimeout() {
+        assertThat(classify(Status.UNAVAILABLE.withCause(new UnknownHostException()))
+                        .message())
+                .startsWith("west:7401 has an unknown host name");
+        assertThat(classify(Status.UNAVAILABLE.withCause(new ConnectTimeoutException()))
+                        .message())
+                .contains("timed out");
+    }
+
+    @Test
+    void neverQuotesTheTextOfAnError() {
+        for (Status.Code code : Status.Code.values()) {
+            assertThat(classify(code.toStatus().withDescription("evil").withCause(new IllegalStateException("evil")))
+                            .message())
+                    .doesNotContain("evil");
+        }
+    }
+
+    private LinkFailure classify(Status status) {
+        return classifier.classify(status, new Metadata());
+    }
+}
