@@ -113,6 +113,13 @@ class RoutePermissionsClusterTest {
             PUT    /v1/namespaces/_/keys/value        KV_WRITE  WRITE_KEYS {'key': 'a'}
             DELETE /v1/namespaces/_/keys/value?key=a  KV_WRITE  WRITE_KEYS
             POST   /v1/namespaces/_/keys/transaction  KV_WRITE  WRITE_KEYS {'writes': [{'key': 'a'}]}
+            GET    /v1/clusters/_/namespaces/_/services DISCOVER  READ
+            GET    /v1/clusters/_/namespaces/_/services/_/instances DISCOVER  READ
+            GET    /v1/clusters/_/watch               DISCOVER  WATCH
+            GET    /v1/clusters/_/watch:poll          DISCOVER  WATCH
+            GET    /v1/failover/namespaces/_/services/_/instances DISCOVER  READ
+            GET    /v1/failover/watch?services=_      DISCOVER  WATCH
+            GET    /v1/failover/watch:poll?services=_ DISCOVER  WATCH
             GET    /v1/remotes                        DISCOVER  READ
             POST   /v1/remotes                        ADMIN     CHANGE_REMOTES {'remote': {'name': 'west', 'addresses': ['127.0.0.1:1'], 'homeNamespaces': ['far']}, 'skipCheck': true}
             DELETE /v1/remotes/_                      ADMIN     CHANGE_REMOTES

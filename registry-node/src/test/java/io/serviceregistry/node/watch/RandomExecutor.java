@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * An executor that queues tasks until a test runs them in order. In random mode, it runs some tasks immediately and the rest in random
  * order.
  */
-final class RandomExecutor implements Executor {
+public final class RandomExecutor implements Executor {
     private final @Nullable SplittableRandom random;
     private final List<Runnable> tasks = new ArrayList<>();
 
@@ -18,11 +18,11 @@ final class RandomExecutor implements Executor {
         this.random = random;
     }
 
-    static RandomExecutor inOrder() {
+    public static RandomExecutor inOrder() {
         return new RandomExecutor(null);
     }
 
-    static RandomExecutor anyOrder(SplittableRandom random) {
+    public static RandomExecutor anyOrder(SplittableRandom random) {
         return new RandomExecutor(random);
     }
 
@@ -36,7 +36,7 @@ final class RandomExecutor implements Executor {
     }
 
     /** Runs up to {@code limit} queued tasks, and returns the number run. */
-    int run(int limit) {
+    public int run(int limit) {
         int ran = 0;
         while (ran < limit && !tasks.isEmpty()) {
             tasks.remove(random == null ? 0 : random.nextInt(tasks.size())).run();

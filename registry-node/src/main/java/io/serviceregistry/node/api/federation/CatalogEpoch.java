@@ -30,8 +30,9 @@ final class CatalogEpoch {
     private final String clusterId;
     private final WatchHub hub;
     private final Supplier<CatalogView> views;
-    private final long ambiguousThrough;
+    private final long firstRevision;
     private final long contentHash;
+    private volatile long ambiguousThrough;
 
     // Guarded by this.
     /** The start of each coalesced range of revisions, by its end. */
@@ -51,7 +52,8 @@ final class CatalogEpoch {
         this.hub = hub;
         this.views = views;
         this.ambiguousThrough = ambiguousThrough;
-        this.contentHash = views.get().image().revision() <= ambiguousThrough ? hash(views.get()) : 0;
+        this.firstRevision = views.get().image().revision();
+        this.contentHash = firstRevision <= ambiguousThrough ? hash(views.get()) : 0;
     }
 
     String remoteName() {
@@ -71,8 +73,9 @@ final class CatalogEpoch {
         return views.get();
     }
 
-    long ambiguousThrough() {
-        return ambiguousThrough;
+    /** Lowers the highest ambiguous revision, after the mirror has stopped retaining lost instances. */
+    void limitAmbiguity(long revision) {
+        ambiguousThrough = Math.min(ambiguousThrough, revision);
     }
 
     /** Records that the states strictly between two revisions are unknown. */
@@ -106,11 +109,14 @@ final class CatalogEpoch {
         if (!hasIdsOf(point) || isCoalesced(revision)) {
             return false;
         }
+        if (revision < firstRevision && !remoteName.isEmpty()) {
+            return true; // the hub resyncs it, and reports that the history is gone
+        }
         if (point.tag() == 0) {
             return revision > ambiguousThrough && (permissions == 0 || revision > permissionsChangedAt(permissions));
         }
         // Changes have no header, so the tag may be from an earlier revision of this epoch.
-        return point.tag() == tag(revision, visibility) || point.tag() == tag(0, visibility);
+        return point.tag() == tag(revision, visibility) || point.tag() == tag(firstRevision, visibility);
     }
 
     private synchronized boolean isCoalesced(long revision) {

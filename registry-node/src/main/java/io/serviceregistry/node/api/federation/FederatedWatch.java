@@ -131,8 +131,11 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
             return;
         }
         Relay current = relay;
+        ResumePoint point = resume;
         findTarget()
-                .filter(target -> current == null || target.epoch() != current.epoch)
+                .filter(target -> current == null
+                        || target.epoch() != current.epoch
+                        || (current.resumed && point != null && !canResume(target, point)))
                 .ifPresent(this::follow);
     }
 
@@ -154,7 +157,8 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
         ResumePoint point = resume;
         if (point != null && canResume(target, point)) {
             from = Optional.of(new Resume(point.revision(), true));
-            next.minHealthy = isCurrentAt(target, point.revision()) ? target.healthy() : 0;
+            next.resumed = true;
+            next.healthyAtLeast = isCurrentAt(target, point.revision()) ? target.healthy() : 0;
         }
         relay = next;
         sink.setSource(target.from(), 0);
@@ -223,7 +227,10 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
         volatile @Nullable WatchSubscription subscription;
 
         /** A lower bound on the number of healthy instances that the watcher has once it applies the messages so far. */
-        int minHealthy;
+        int healthyAtLeast;
+
+        /** True if the subscription continues from the requested resume point, without a snapshot. */
+        boolean resumed;
 
         Relay(CatalogEpoch epoch) {
             this.epoch = epoch;
@@ -274,7 +281,7 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
                 return (changes.continues() && resume == null) || complete(message, changes.toRevision());
             }
             if (message instanceof Synced synced) {
-                minHealthy = request.failover()
+                healthyAtLeast = request.failover()
                         .map(query ->
                                 query.count(epoch.remoteName(), synced.view()).all())
                         .orElse(0);
@@ -287,11 +294,11 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
         private void count(WatchEvent event) {
             EffectiveStatus before = event.kind() == WatchEvent.Kind.JOINED ? null : event.previousStatus();
             if (before != null && (before.healthy() || before == EffectiveStatus.LAPSED)) {
-                minHealthy = Math.max(0, minHealthy - 1);
+                healthyAtLeast = Math.max(0, healthyAtLeast - 1);
             }
             InstanceView after = event.instance();
             if (after != null && after.countsAsHealthy()) {
-                minHealthy++;
+                healthyAtLeast++;
             }
         }
 
@@ -305,9 +312,10 @@ final class FederatedWatch implements WatchHandle, WatchSlotOwner {
             boolean resumable = point == null || canResume(target, point);
             boolean partial = message instanceof Changes changes && changes.continues();
             if (!partial && target.epoch() == epoch && isCurrentAt(target, revision)) {
-                minHealthy = target.healthy();
+                healthyAtLeast = target.healthy();
             }
-            boolean outdated = !partial && !(message instanceof Bookmark) && minHealthy == 0 && target.healthy() > 0;
+            boolean outdated =
+                    !partial && !(message instanceof Bookmark) && healthyAtLeast == 0 && target.healthy() > 0;
             if (target.epoch() != epoch || !resumable || outdated) {
                 resume = outdated ? null : resume;
                 deliveredRemote = outdated && point != null && resumable ? epoch.remoteName() : deliveredRemote;

@@ -66,7 +66,12 @@ final class FederatedWatchOperations {
         return source.admit(caller, ApiRequestKind.WATCH, query.read(), needs).thenApply(read -> {
             var unused = source.view(read.local(), query.read());
             CallerWatchAuthorizer authorizer = new CallerWatchAuthorizer(read.ticket(), read.local(), filter);
-            return start(authorizer, Optional.empty(), () -> target(source), query, sink);
+            return start(
+                    authorizer,
+                    Optional.empty(),
+                    () -> source.findTarget().orElseThrow(source::unavailable),
+                    query,
+                    sink);
         });
     }
 
@@ -95,10 +100,6 @@ final class FederatedWatchOperations {
             CallerWatchAuthorizer authorizer = new CallerWatchAuthorizer(read.ticket(), read.local(), filter);
             return start(authorizer, Optional.of(failover), () -> target(read.ticket(), failover), query, sink);
         });
-    }
-
-    private static WatchTarget target(MirrorCatalogSource source) {
-        return source.findTarget().filter(any -> !source.isRemoved()).orElseThrow(source::unavailable);
     }
 
     private WatchTarget target(AdmittedRequest ticket, FailoverQuery query) {

@@ -63,10 +63,8 @@ public final class FederationOperations implements FederatedCatalog {
         hub.addTickListener(() -> sources.all().forEach(MirrorCatalogSource::tick));
         hub.addStateListener(() -> sources.all().forEach(MirrorCatalogSource::notifyListeners));
         // Added first, so that the listeners of onMirrorsChange see the new sources.
-        Runnable update = () -> sources.update(
-                () -> mirrors.all().stream().map(MirrorHandle::of).toList());
-        var unused = mirrors.onChange(update);
-        update.run();
+        var unused = mirrors.onChange(() -> sources.update(mirrors));
+        sources.update(mirrors);
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.serviceregistry.node.feed.ChangeLogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.feed.ChangeSubscription;
 import io.serviceregistry.node.mirror.MirrorView;
+import io.serviceregistry.node.mirror.NamespaceMirror;
 import io.serviceregistry.node.replication.ViewPublisher;
 import java.util.List;
 import java.util.Optional;
@@ -33,16 +34,15 @@ import java.util.function.Supplier;
 
 /** The catalog of one namespace of a remote cluster. Reads are admitted and authorized like local LOCAL reads, and need no quorum. */
 final class MirrorCatalogSource implements CatalogReadSource {
-    private final MirrorHandle mirror;
+    private final NamespaceMirror mirror;
     private final MirrorHistory history;
     private final AuthorizedCatalogReader reads;
     private final Supplier<ClusterNotMirroredException> notMirrored;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private volatile boolean removed;
 
     /** @param notMirrored creates the error for reads after the mirror was removed */
     MirrorCatalogSource(
-            MirrorHandle mirror,
+            NamespaceMirror mirror,
             MirrorHistory history,
             AuthorizedCatalogReader reads,
             Supplier<ClusterNotMirroredException> notMirrored) {
@@ -97,12 +97,12 @@ final class MirrorCatalogSource implements CatalogReadSource {
 
     /** Returns the current view with the permissions of a local one, or empty if the mirror has no content. */
     Optional<AuthorizedReadView> find(AuthorizedReadView local) {
-        return mirror.current().get().map(now -> authorized(now, local));
+        return mirror.current().map(now -> authorized(now, local));
     }
 
     /** Returns the current epoch with the mirror's age, or empty if the mirror has no content. */
     Optional<WatchTarget> findTarget() {
-        return mirror.current().get().flatMap(now -> {
+        return mirror.current().flatMap(now -> {
             history.catchUp(now);
             CatalogEpoch epoch = history.epoch();
             return epoch.clusterId().isEmpty()
@@ -114,7 +114,7 @@ final class MirrorCatalogSource implements CatalogReadSource {
 
     /** Returns the error for a read while the mirror has no content. */
     RuntimeException unavailable() {
-        return removed
+        return mirror.isRemoved()
                 ? notMirrored.get()
                 : new NotServingException(
                         NotServingException.Reason.NOT_READY,
@@ -123,7 +123,7 @@ final class MirrorCatalogSource implements CatalogReadSource {
     }
 
     private MirrorView require() {
-        return mirror.current().get().orElseThrow(this::unavailable);
+        return mirror.current().orElseThrow(this::unavailable);
     }
 
     private AuthorizedReadView authorized(MirrorView now, AuthorizedReadView local) {
@@ -158,7 +158,7 @@ final class MirrorCatalogSource implements CatalogReadSource {
 
     @Override
     public boolean isAvailable() {
-        return !removed && !reads.admission().isDiverged();
+        return !mirror.isRemoved() && !reads.admission().isDiverged();
     }
 
     @Override
@@ -166,7 +166,7 @@ final class MirrorCatalogSource implements CatalogReadSource {
         listeners.add(listener);
     }
 
-    MirrorHandle mirror() {
+    NamespaceMirror mirror() {
         return mirror;
     }
 
@@ -174,18 +174,9 @@ final class MirrorCatalogSource implements CatalogReadSource {
         return mirror.remoteName();
     }
 
-    boolean isRemoved() {
-        return removed;
-    }
-
     /** Sends the bookmarks of this mirror's watches. Must be called once a second. */
     void tick() {
         findTarget().ifPresent(target -> target.epoch().hub().tick());
-    }
-
-    void remove() {
-        removed = true;
-        notifyListeners();
     }
 
     void notifyListeners() {

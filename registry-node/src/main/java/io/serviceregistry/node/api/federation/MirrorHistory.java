@@ -6,6 +6,7 @@ import io.serviceregistry.node.core.view.CatalogView;
 import io.serviceregistry.node.feed.ChangeSubscriber;
 import io.serviceregistry.node.mirror.CoalescedRevisions;
 import io.serviceregistry.node.mirror.MirrorView;
+import io.serviceregistry.node.mirror.NamespaceMirror;
 import io.serviceregistry.node.replication.ViewPublisher;
 import io.serviceregistry.node.watch.WatchHub;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
 final class MirrorHistory implements ChangeSubscriber {
     private static final CatalogView EMPTY = new CatalogView(StateImage.empty());
 
-    private final MirrorHandle mirror;
+    private final NamespaceMirror mirror;
     private final WatchHub localHub;
     private final IntSupplier mirrors;
     private final FederatedWatchIndex watches;
@@ -29,8 +30,11 @@ final class MirrorHistory implements ChangeSubscriber {
     // Guarded by this.
     private AtomicReference<CatalogView> epochView = new AtomicReference<>(EMPTY);
 
+    /** The highest revision that the remote had before it went back to a lower one without changing its ids. */
+    private long rolledBackFrom = CatalogEpoch.NONE;
+
     /** @param mirrors supplies the number of mirrors on this node */
-    MirrorHistory(MirrorHandle mirror, WatchHub localHub, IntSupplier mirrors, FederatedWatchIndex watches) {
+    MirrorHistory(NamespaceMirror mirror, WatchHub localHub, IntSupplier mirrors, FederatedWatchIndex watches) {
         this.mirror = mirror;
         this.localHub = localHub;
         this.mirrors = mirrors;
@@ -53,6 +57,10 @@ final class MirrorHistory implements ChangeSubscriber {
     public void onChanges(List<ChangeSet> changes, CatalogView view) {
         append(changes, view);
         watches.onChanges(changes);
+        if (changes.stream()
+                .anyMatch(set -> !set.events(CoalescedRevisions.class).isEmpty())) {
+            watches.recheck(mirror.namespace()); // a watch may have resumed from inside the range
+        }
     }
 
     private synchronized void append(List<ChangeSet> changes, CatalogView view) {
@@ -71,6 +79,7 @@ final class MirrorHistory implements ChangeSubscriber {
         if (revision > unseen.get(unseen.size() - 1).revision()) {
             unseen = Stream.concat(unseen.stream(), Stream.of(noChange(view))).toList();
         }
+        mirror.current().ifPresent(now -> epoch.limitAmbiguity(ambiguousThrough(now)));
         epochView.set(view);
         epoch.hub().onChanges(unseen, view);
         views.publish(view);
@@ -99,7 +108,7 @@ final class MirrorHistory implements ChangeSubscriber {
 
     @Override
     public void onReset(CatalogView view) {
-        mirror.current().get().ifPresent(this::startEpoch);
+        mirror.current().ifPresent(this::startEpoch);
         watches.recheck(mirror.namespace());
     }
 
@@ -109,22 +118,18 @@ final class MirrorHistory implements ChangeSubscriber {
         if (now.view() == before) {
             return; // the initial reset has already seen this one
         }
-        long ambiguous = now.firstResumableRevision() > now.view().image().revision()
-                ? now.firstResumableRevision() - 1
-                : CatalogEpoch.NONE;
-        if (now.clusterId().equals(epoch.clusterId()) && now.view().bootstrapId() == before.bootstrapId()) {
-            long reached = before.image().revision();
-            if (now.view().image().revision() <= reached) {
-                ambiguous = Math.max(ambiguous, reached);
-            }
-            // An epoch with retained instances is ambiguous without end, but that does not carry over.
-            if (epoch.ambiguousThrough() < Long.MAX_VALUE - 1) {
-                ambiguous = Math.max(ambiguous, epoch.ambiguousThrough());
-            }
+        if (!now.clusterId().equals(epoch.clusterId()) || now.view().bootstrapId() != before.bootstrapId()) {
+            rolledBackFrom = CatalogEpoch.NONE;
+        } else if (now.view().image().revision() < before.image().revision()) {
+            rolledBackFrom = Math.max(rolledBackFrom, before.image().revision());
         }
         epochView = new AtomicReference<>(now.view());
-        epoch = newEpoch(now.clusterId(), ambiguous);
+        epoch = newEpoch(now.clusterId(), ambiguousThrough(now));
         views.publish(now.view());
+    }
+
+    private long ambiguousThrough(MirrorView now) {
+        return Math.max(rolledBackFrom, now.firstResumableRevision() - 1);
     }
 
     private CatalogEpoch newEpoch(String clusterId, long ambiguousThrough) {

@@ -4,8 +4,9 @@ import io.serviceregistry.node.api.error.ClusterNotMirroredException;
 import io.serviceregistry.node.api.operation.AuthorizedCatalogReader;
 import io.serviceregistry.node.api.request.AdmittedRequest;
 import io.serviceregistry.node.core.federation.RemoteCluster;
-import io.serviceregistry.node.feed.ChangeFeed;
+import io.serviceregistry.node.mirror.MirrorSet;
 import io.serviceregistry.node.mirror.MirrorView;
+import io.serviceregistry.node.mirror.NamespaceMirror;
 import io.serviceregistry.node.watch.WatchHub;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The catalog sources of this node's mirrors. Each exists as long as its mirror, and retains changes for watches that resume. Thread-safe. */
@@ -91,27 +91,27 @@ final class MirrorSources {
     }
 
     /** Adds and removes sources to match the current mirrors, and has the watches check their choice if the failover order has changed. */
-    synchronized void update(Supplier<List<MirrorHandle>> mirrors) {
-        Map<ChangeFeed, MirrorCatalogSource> unused = new LinkedHashMap<>();
-        all.forEach(source -> unused.put(source.mirror().feed(), source));
+    synchronized void update(MirrorSet mirrors) {
+        Map<NamespaceMirror, MirrorCatalogSource> unused = new LinkedHashMap<>();
+        all.forEach(source -> unused.put(source.mirror(), source));
         List<MirrorCatalogSource> next = new ArrayList<>();
-        for (MirrorHandle mirror : mirrors.get()) {
-            next.add(Objects.requireNonNullElseGet(unused.remove(mirror.feed()), () -> create(mirror)));
+        for (NamespaceMirror mirror : mirrors.all()) {
+            next.add(Objects.requireNonNullElseGet(unused.remove(mirror), () -> create(mirror)));
         }
         all = List.copyOf(next);
         byNamespace = next.stream()
                 .collect(Collectors.groupingBy(source -> source.mirror().namespace()));
-        unused.values().forEach(MirrorCatalogSource::remove);
+        unused.values().forEach(MirrorCatalogSource::notifyListeners);
         List<Rank> before = ranks;
         ranks = next.stream()
-                .map(source -> new Rank(source, source.mirror().current().get().map(MirrorView::stale)))
+                .map(source -> new Rank(source, source.mirror().current().map(MirrorView::stale)))
                 .toList();
         if (!ranks.equals(before)) {
             watches.recheckAll();
         }
     }
 
-    private MirrorCatalogSource create(MirrorHandle mirror) {
+    private MirrorCatalogSource create(NamespaceMirror mirror) {
         MirrorHistory history = new MirrorHistory(mirror, localHub, () -> all.size(), watches);
         mirror.feed().subscribe(history, Runnable::run).reset();
         return new MirrorCatalogSource(

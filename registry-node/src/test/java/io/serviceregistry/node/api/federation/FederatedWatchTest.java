@@ -1,0 +1,198 @@
+package io.serviceregistry.node.api.federation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.serviceregistry.node.api.error.AuthorizationException;
+import io.serviceregistry.node.api.error.ClusterNotMirroredException;
+import io.serviceregistry.node.api.error.NotServingException;
+import io.serviceregistry.node.api.request.ApiCaller;
+import io.serviceregistry.node.auth.RequestCredentials;
+import io.serviceregistry.node.core.access.SetClosed;
+import io.serviceregistry.node.core.change.ChangeSet;
+import io.serviceregistry.node.core.permission.AccessVerb;
+import io.serviceregistry.node.core.view.CatalogView;
+import io.serviceregistry.node.mirror.CoalescedRevisions;
+import io.serviceregistry.node.testkit.AuthFixtures;
+import io.serviceregistry.node.testkit.ManualClock;
+import io.serviceregistry.node.watch.TooManyWatchesException;
+import io.serviceregistry.node.watch.WatchMessage.Resync;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests when federated watches resume, resync and end. {@link FederatedWatchSimulation} verifies the contents of their messages. */
+class FederatedWatchTest {
+    private final ManualClock clock = new ManualClock();
+    private final RecordedCluster east = new RecordedCluster("east");
+    private final RecordedCluster west = new RecordedCluster("west").register("orders/w-1");
+    private final FederatedNode node = new FederatedNode(east, clock);
+    private final FederatedNode other = new FederatedNode(east, clock);
+    private final FederatedWatcher watcher = FederatedWatcher.of("west");
+
+    @BeforeEach
+    void loadMirrors() {
+        node.load("west", west);
+        other.load("west", west);
+    }
+
+    @Test
+    void resumesWithoutASnapshotOnANodeThatIsBehind() {
+        watcher.openAndSettle(node);
+        west.skipRevision();
+        node.follow("west", west.register("orders/w-2"));
+
+        watcher.openAndSettle(other);
+        west.skipRevision();
+        other.follow("west", west.register("orders/w-3"));
+
+        assertThat(watcher.ids()).containsExactly("w-1", "w-2", "w-3");
+        assertThat(watcher.snapshots).isOne();
+    }
+
+    @Test
+    void resyncsIfItsRevisionIsInsideARangeThatTheMirrorCoalesces() {
+        long before = west.revision();
+        node.follow("west", west.register("orders/brief"));
+        watcher.openAndSettle(node).openAndSettle(other);
+        west.deregister("orders/brief");
+
+        other.mirror("west")
+                .advance(
+                        west.view(),
+                        List.of(new ChangeSet(west.revision(), 0, List.of(new CoalescedRevisions(before)))));
+        other.settle();
+
+        assertThat(watcher.ids()).containsExactly("w-1");
+    }
+
+    @Test
+    void resyncsIfTheRemoteTurnsOutNotToHaveTheRevision() {
+        watcher.openAndSettle(node);
+        node.follow("west", new RecordedCluster("west").register("orders/w-1", "orders/lost"));
+        watcher.openAndSettle(other);
+
+        clock.jump(Duration.ofSeconds(1));
+        other.mirror("west").confirm(clock.monotonicNanos());
+        other.sendBookmarks();
+
+        assertThat(watcher.ids()).containsExactly("w-1");
+    }
+
+    @Test
+    void aChangeAtTheSameRevisionResyncsOpenAndResumedWatchesOnce() {
+        FederatedWatcher away = FederatedWatcher.of("west").openAndSettle(node);
+        away.close();
+        watcher.openAndSettle(node);
+
+        CatalogView rewritten =
+                new RecordedCluster("west").register("orders/w-9").view();
+        for (FederatedNode each : List.of(node, other)) {
+            each.mirror("west").replace(rewritten, "west", west.revision() + 1);
+            each.settle();
+        }
+
+        assertThat(watcher.ids()).containsExactly("w-9");
+        assertThat(away.openAndSettle(node).ids()).containsExactly("w-9");
+        assertThat(away.openAndSettle(node).openAndSettle(other).resyncs).containsExactly(Resync.Reason.STATE_REPLACED);
+    }
+
+    @Test
+    void instancesThatOnlyOneNodeRetainsDoNotSurviveAMoveToAnother() {
+        node.mirror("west")
+                .replace(new RecordedCluster("west").register("orders/retained").view(), "west", Long.MAX_VALUE);
+        watcher.openAndSettle(node);
+
+        assertThat(watcher.openAndSettle(other).ids()).containsExactly("w-1");
+    }
+
+    @Test
+    void aRevisionThatWasRolledBackIsNotResumedOnceItRecurs() {
+        node.follow("west", west.register("orders/w-2"));
+        watcher.openAndSettle(node).close();
+        RecordedCluster restored = new RecordedCluster("west").register("orders/w-1");
+
+        node.load("west", restored);
+        node.follow("west", restored.register("orders/w-3"));
+
+        assertThat(watcher.openAndSettle(node).ids()).containsExactly("w-1", "w-3");
+    }
+
+    @Test
+    void aChangeOfLocalPermissionsEndsTheWatchAndTheResumedOneSeesTheNewServices() {
+        node.follow("west", west.register("billing/b-1"));
+        east.apply(AuthFixtures.grant("app", AuthFixtures.rule(AccessVerb.DISCOVER, "orders")));
+        east.apply(new SetClosed(true));
+        watcher.services = List.of();
+        watcher.caller = new ApiCaller(
+                "", Duration.ofSeconds(1), RequestCredentials.of(List.of("Bearer " + AuthFixtures.token("app")), null));
+        assertThat(watcher.openAndSettle(node).ids()).containsExactly("w-1");
+
+        east.apply(AuthFixtures.grant("unrelated", AuthFixtures.rule(AccessVerb.DISCOVER, "orders")));
+        node.settle();
+        assertThat(watcher.end).isNull();
+        assertThat(watcher.openAndSettle(node).snapshots).isOne();
+
+        east.apply(AuthFixtures.grant("app", AuthFixtures.rule(AccessVerb.DISCOVER, "billing")));
+        node.settle();
+        assertThat(watcher.end).isInstanceOf(AuthorizationException.class);
+        assertThat(watcher.openAndSettle(node).ids()).containsExactly("b-1");
+    }
+
+    @Test
+    void bookmarksReportTheAgeOfTheMirror() {
+        watcher.openAndSettle(node);
+
+        clock.jump(Duration.ofMinutes(1));
+        node.sendBookmarks();
+
+        assertThat(watcher.source.ageMillis()).hasValue(60_000);
+        assertThat(watcher.source.origin().stale()).isTrue();
+    }
+
+    @Test
+    void removingTheRemoteEndsItsWatchesAndMovesThoseWithFailover() {
+        watcher.openAndSettle(node);
+        FederatedWatcher failover = FederatedWatcher.withFailover(1).openAndSettle(node);
+
+        node.connect("north");
+        node.settle();
+
+        assertThat(watcher.end).isInstanceOf(ClusterNotMirroredException.class);
+        assertThat(failover.position.clusterId()).isEqualTo("east");
+        assertThat(node.hub.open()).isOne();
+    }
+
+    @Test
+    void watchesShareTheLimitOfTheNodeAndEndWhenItStops() {
+        List<FederatedWatcher> open = IntStream.range(0, FederatedNode.MAX_WATCHES)
+                .mapToObj(i -> i % 2 == 0 ? FederatedWatcher.of("west") : FederatedWatcher.withFailover(1))
+                .map(each -> each.openAndSettle(node))
+                .toList();
+        assertThatThrownBy(() -> FederatedWatcher.of("east").open(node))
+                .hasCauseInstanceOf(TooManyWatchesException.class);
+
+        node.admission.stop();
+        node.settle();
+
+        assertThat(open).allSatisfy(each -> assertThat(each.end).isInstanceOf(NotServingException.class));
+        assertThat(node.hub.open()).isZero();
+    }
+
+    @Test
+    void failoverResumesInTheSameClusterAndResyncsInAnother() {
+        FederatedWatcher failover = FederatedWatcher.withFailover(1).openAndSettle(node);
+        failover.close();
+        other.follow("west", west.register("orders/w-2"));
+        assertThat(failover.openAndSettle(other).ids()).containsExactly("w-1", "w-2");
+        assertThat(failover.resyncs).isEmpty();
+
+        failover.close();
+        east.register("orders/e-1");
+
+        assertThat(failover.openAndSettle(node).ids()).containsExactly("e-1");
+        assertThat(failover.resyncs).containsExactly(Resync.Reason.FAILOVER);
+    }
+}
