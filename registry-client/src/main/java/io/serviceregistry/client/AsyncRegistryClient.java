@@ -10,15 +10,16 @@ import io.serviceregistry.client.internal.model.ClientAccessMapper;
 import io.serviceregistry.client.internal.model.ClientFederationMapper;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
+import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.proto.v1.AddMemberRequest;
 import io.serviceregistry.proto.v1.ReleaseHoldRequest;
 import io.serviceregistry.proto.v1.RemoveMemberRequest;
 import io.serviceregistry.proto.v1.RemoveRemoteRequest;
-import io.serviceregistry.proto.v1.RenewRequest;
 import io.serviceregistry.proto.v1.ReplaceMemberRequest;
 import io.serviceregistry.proto.v1.RevokeGrantRequest;
 import io.serviceregistry.proto.v1.TransferLeadershipRequest;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -46,48 +47,69 @@ public final class AsyncRegistryClient {
 
     /** Registers an instance if the condition is met. The caller must renew the lease. */
     public CompletableFuture<GrantedLease> register(InstanceSpec spec, RegisterCondition condition) {
-        return calls().register(ClientRequestMapper.register(spec, condition))
-                .thenApply(ClientResponseMapper::grantedLease);
+        return router().call(
+                        spec.key().namespace(), calls -> calls.register(ClientRequestMapper.register(spec, condition)))
+                .thenApply(response -> {
+                    runtime.renewals().onGranted(spec.key().namespace(), response.getLeaseId());
+                    return ClientResponseMapper.grantedLease(response);
+                });
     }
 
     /** Renews up to 10,000 leases, and returns a separate result for each. */
     public CompletableFuture<Renewals> renew(Collection<Long> leaseIds) {
-        var request = RenewRequest.newBuilder().addAllLeaseIds(leaseIds).build();
-        return calls().renew(request).thenApply(ClientResponseMapper::renewals);
+        runtime.requireOpen();
+        return runtime.renewals().renew(List.copyOf(leaseIds));
+    }
+
+    /** Renews up to 10,000 leases in the home cluster of a namespace, even if they were granted to another client. */
+    public CompletableFuture<Renewals> renew(String namespace, Collection<Long> leaseIds) {
+        runtime.requireOpen();
+        return runtime.renewals().renew(namespace, List.copyOf(leaseIds));
     }
 
     /** Updates the status, metadata, health checks or weight of a registered instance. */
     public CompletableFuture<UpdateAnswer> update(InstanceUpdate update) {
-        return calls().update(ClientRequestMapper.update(update)).thenApply(ClientResponseMapper::update);
+        return router().call(update.key().namespace(), calls -> calls.update(ClientRequestMapper.update(update)))
+                .thenApply(ClientResponseMapper::update);
     }
 
     /** Reports the result of one health check of an instance. A lease id of 0 matches any lease. */
     public CompletableFuture<UpdateAnswer> reportCheck(
             InstanceKey key, long leaseId, String name, CheckStatus status, String output) {
-        return calls().reportCheck(ClientRequestMapper.reportCheck(key, leaseId, name, status, output))
+        return router().call(
+                        key.namespace(),
+                        calls -> calls.reportCheck(ClientRequestMapper.reportCheck(key, leaseId, name, status, output)))
                 .thenApply(answer -> new UpdateAnswer(header(answer.getHeader()), answer.getModifiedRevision()));
     }
 
     /** Deregisters an instance. A lease id of 0 matches any lease. */
     public CompletableFuture<AnswerHeader> deregister(InstanceKey key, long leaseId) {
-        return calls().deregister(ClientRequestMapper.deregister(key, leaseId))
+        return router().call(key.namespace(), calls -> calls.deregister(ClientRequestMapper.deregister(key, leaseId)))
                 .thenApply(response -> header(response.getHeader()));
     }
 
     /** Returns the instances of a service that match the query. */
     public CompletableFuture<ServiceInstances> discover(ServiceQuery query) {
-        return calls().discover(ClientRequestMapper.discover(query)).thenApply(ClientResponseMapper::instances);
+        return router().read(
+                        query.namespace(),
+                        query.cluster(),
+                        calls -> calls.discover(ClientRequestMapper.discover(query)))
+                .thenApply(ClientResponseMapper::instances);
     }
 
     /** Returns one instance, regardless of its status. */
     public CompletableFuture<InstanceAnswer> getInstance(InstanceKey key, ReadOptions read) {
-        return calls().getInstance(ClientRequestMapper.getInstance(key, read))
+        return router().call(key.namespace(), calls -> calls.getInstance(ClientRequestMapper.getInstance(key, read)))
                 .thenApply(ClientResponseMapper::instance);
     }
 
     /** Returns one page of the services in a namespace, sorted by name. */
     public CompletableFuture<ServicePage> listServices(ServicesQuery query) {
-        return calls().listServices(ClientRequestMapper.listServices(query)).thenApply(ClientResponseMapper::services);
+        return router().read(
+                        query.namespace(),
+                        query.cluster(),
+                        calls -> calls.listServices(ClientRequestMapper.listServices(query)))
+                .thenApply(ClientResponseMapper::services);
     }
 
     /** Returns one page of the namespaces that have at least one instance, sorted by name. */
@@ -113,13 +135,18 @@ public final class AsyncRegistryClient {
 
     /** Sets or replaces the status override of an instance, a service or a zone. */
     public CompletableFuture<AnswerHeader> setOverride(OverrideRequest override) {
-        return calls().setOverride(ClientRequestMapper.setOverride(override))
+        return router().call(
+                        override.scope().namespace(),
+                        calls -> calls.setOverride(ClientRequestMapper.setOverride(override)))
                 .thenApply(response -> header(response.getHeader()));
     }
 
     /** Sets or replaces a status override, and returns the number of registered instances in its scope. */
     public CompletableFuture<OverrideAnswer> overrideStatus(OverrideRequest override) {
-        return calls().setOverride(ClientRequestMapper.setOverride(override)).thenApply(ClientResponseMapper::override);
+        return router().call(
+                        override.scope().namespace(),
+                        calls -> calls.setOverride(ClientRequestMapper.setOverride(override)))
+                .thenApply(ClientResponseMapper::override);
     }
 
     /** Removes the status override of an instance. */
@@ -129,20 +156,24 @@ public final class AsyncRegistryClient {
 
     /** Removes the status override of an instance, a service or a zone. */
     public CompletableFuture<AnswerHeader> clearOverride(OverrideScope scope) {
-        return calls().clearOverride(ClientRequestMapper.clearOverride(scope))
+        return router().call(scope.namespace(), calls -> calls.clearOverride(ClientRequestMapper.clearOverride(scope)))
                 .thenApply(response -> header(response.getHeader()));
     }
 
     /** Returns one page of the active status overrides. */
     public CompletableFuture<OverridePage> listOverrides(OverridesQuery query) {
-        return calls().listOverrides(ClientRequestMapper.listOverrides(query))
-                .thenApply(ClientResponseMapper::overrides);
+        var request = ClientRequestMapper.listOverrides(query);
+        var response = query.namespace().isEmpty()
+                ? calls().listOverrides(request)
+                : router().call(query.namespace(), calls -> calls.listOverrides(request));
+        return response.thenApply(ClientResponseMapper::overrides);
     }
 
     /** Ends self-preservation for a service, so that its expired instances no longer count as healthy. */
     public CompletableFuture<AnswerHeader> releaseHold(String namespace, String service) {
         var request = ReleaseHoldRequest.newBuilder().setNamespace(namespace).setService(service);
-        return calls().releaseHold(request).thenApply(response -> header(response.getHeader()));
+        return router().call(namespace, calls -> calls.releaseHold(request))
+                .thenApply(response -> header(response.getHeader()));
     }
 
     /**
@@ -219,7 +250,8 @@ public final class AsyncRegistryClient {
 
     /** Returns one page of the change history of a service: who changed its instances, and why. */
     public CompletableFuture<HistoryPage> listHistory(HistoryQuery query) {
-        return calls().listHistory(ClientAccessMapper.listHistory(query)).thenApply(ClientAccessMapper::history);
+        return router().call(query.namespace(), calls -> calls.listHistory(ClientAccessMapper.listHistory(query)))
+                .thenApply(ClientAccessMapper::history);
     }
 
     /** Returns the remote clusters, with the mirrors of any reachable node. */
@@ -247,5 +279,10 @@ public final class AsyncRegistryClient {
     private RegistryRpcs calls() {
         runtime.requireOpen();
         return runtime.calls();
+    }
+
+    private HomeRouter router() {
+        runtime.requireOpen();
+        return runtime.router();
     }
 }

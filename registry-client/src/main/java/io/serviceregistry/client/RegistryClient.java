@@ -9,6 +9,7 @@ import io.serviceregistry.client.internal.backup.BackupFileVerifier;
 import io.serviceregistry.client.internal.channel.BearerToken;
 import io.serviceregistry.client.internal.kv.RemoteKeyValueStore;
 import io.serviceregistry.client.internal.lock.RemoteLockClient;
+import io.serviceregistry.client.internal.route.ClientCredentials;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.lock.LockClient;
 import java.io.IOException;
@@ -17,7 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -46,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * time or {@link AccessRefusedException} if access is denied, and any write may throw {@link IndeterminateException} if its outcome is
  * unknown. All of them extend {@link RegistryException}. Calls on a closed client throw {@link IllegalStateException}.
  *
+ * <p><b>Homes.</b> If the home of a namespace is another cluster, the client sends all calls for that namespace there, with the same TLS
+ * settings and token unless the builder has others for that cluster. Calls without a namespace go to the configured cluster.
+ *
  * <p><b>Threads.</b> This class is thread-safe. One client per process is enough, and all its registrations share its connections. Calls
  * block; {@link #async()} offers them with futures. If a waiting thread is interrupted, the method throws a {@link RegistryException} and
  * preserves the interrupt status, but the request is not cancelled.
@@ -57,8 +63,8 @@ public final class RegistryClient implements AutoCloseable {
     private final ClientRuntime runtime;
     private final AsyncRegistryClient async;
 
-    private RegistryClient(ClientConfig config, @Nullable BearerToken token) {
-        this.runtime = new ClientRuntime(config, token);
+    private RegistryClient(ClientConfig config, ClientCredentials credentials) {
+        this.runtime = new ClientRuntime(config, credentials);
         this.async = new AsyncRegistryClient(runtime);
     }
 
@@ -97,7 +103,7 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.config().name();
     }
 
-    /** Returns the random id of this client, which is part of all its request ids. */
+    /** Returns the random id of this client, which is part of its request ids in the configured cluster. */
     public String clientId() {
         return runtime.clientId();
     }
@@ -143,9 +149,17 @@ public final class RegistryClient implements AutoCloseable {
         return join(async.register(spec, condition), true);
     }
 
-    /** Renews up to 10,000 leases, and returns a separate result for each. */
+    /**
+     * Renews up to 10,000 leases, and returns a separate result for each. A lease that a home cluster has granted to this client is renewed
+     * there, and the header is then that of the first lease's cluster.
+     */
     public Renewals renew(Collection<Long> leaseIds) {
         return join(async.renew(leaseIds), true);
+    }
+
+    /** Renews up to 10,000 leases in the home cluster of a namespace, even if they were granted to another client. */
+    public Renewals renew(String namespace, Collection<Long> leaseIds) {
+        return join(async.renew(namespace, leaseIds), true);
     }
 
     /**
@@ -532,6 +546,8 @@ public final class RegistryClient implements AutoCloseable {
         private static final Duration LONGEST_DEFAULT_ATTEMPT = Duration.ofSeconds(2);
 
         private final List<String> addresses = new ArrayList<>();
+        private final Map<String, ClientTls> tlsByCluster = new HashMap<>();
+        private final Map<String, BearerToken> tokenByCluster = new HashMap<>();
         private String name = "registry-client";
         private Duration callDeadline = Duration.ofSeconds(10);
         private Duration closeTimeout = Duration.ofSeconds(3);
@@ -620,6 +636,35 @@ public final class RegistryClient implements AutoCloseable {
             return this;
         }
 
+        /** Replaces the settings of {@link #tls} for the home cluster with the given name. */
+        public Builder clusterTls(String cluster, ClientTls tls) {
+            tlsByCluster.put(requireClusterName(cluster), Objects.requireNonNull(tls, "tls"));
+            return this;
+        }
+
+        /** Replaces the token of {@link #token} for the home cluster with the given name. */
+        public Builder clusterToken(String cluster, Supplier<String> token) {
+            tokenByCluster.put(requireClusterName(cluster), BearerToken.of(Objects.requireNonNull(token, "token")));
+            return this;
+        }
+
+        /**
+         * Replaces the token for the home cluster with the given name by one that is read from a file, as by {@link #tokenFile}.
+         *
+         * @throws IllegalArgumentException if the file does not currently contain a token
+         */
+        public Builder clusterTokenFile(String cluster, Path file) {
+            tokenByCluster.put(requireClusterName(cluster), BearerToken.fromFile(file));
+            return this;
+        }
+
+        private static String requireClusterName(String cluster) {
+            if (cluster.isEmpty()) {
+                throw new IllegalArgumentException("cluster: empty (expected: the name of a remote cluster)");
+            }
+            return cluster;
+        }
+
         /**
          * Builds the client. No connection is opened until the client is used.
          *
@@ -633,7 +678,8 @@ public final class RegistryClient implements AutoCloseable {
                 attempt = atLeast.compareTo(LONGEST_DEFAULT_ATTEMPT) < 0 ? atLeast : LONGEST_DEFAULT_ATTEMPT;
             }
             return new RegistryClient(
-                    new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls), token);
+                    new ClientConfig(name, addresses, callDeadline, attempt, closeTimeout, learnMembers, tls),
+                    new ClientCredentials(tls, token, tlsByCluster, tokenByCluster));
         }
     }
 }

@@ -11,58 +11,46 @@ import io.serviceregistry.client.RegistrationOptions;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchListener;
 import io.serviceregistry.client.WatchQuery;
-import io.serviceregistry.client.internal.backup.BackupDownloader;
 import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.Backoff;
-import io.serviceregistry.client.internal.call.CallExecutor;
-import io.serviceregistry.client.internal.call.NodeSelector;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
-import io.serviceregistry.client.internal.call.RegistryTimeTracker;
-import io.serviceregistry.client.internal.call.RequestIdAllocator;
-import io.serviceregistry.client.internal.channel.BearerToken;
-import io.serviceregistry.client.internal.channel.GrpcClusterMemberLister;
-import io.serviceregistry.client.internal.channel.GrpcRenewalStreams;
-import io.serviceregistry.client.internal.channel.GrpcWatchStreams;
-import io.serviceregistry.client.internal.channel.NodeChannelPool;
+import io.serviceregistry.client.internal.call.RpcCounters;
 import io.serviceregistry.client.internal.concurrent.DaemonScheduler;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.lease.AutoRenewedRegistration;
 import io.serviceregistry.client.internal.lease.LeaseCounters;
-import io.serviceregistry.client.internal.lease.LeaseRenewer;
-import io.serviceregistry.client.internal.lease.RegistrationDependencies;
 import io.serviceregistry.client.internal.lock.SessionKeeper;
-import io.serviceregistry.client.internal.member.MemberDiscovery;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
+import io.serviceregistry.client.internal.route.ClientCredentials;
+import io.serviceregistry.client.internal.route.ClientResources;
+import io.serviceregistry.client.internal.route.ClusterConnection;
+import io.serviceregistry.client.internal.route.ClusterConnections;
+import io.serviceregistry.client.internal.route.HomeRouter;
+import io.serviceregistry.client.internal.route.ManualRenewals;
 import io.serviceregistry.client.internal.tls.ClientTlsContexts;
 import io.serviceregistry.client.internal.view.LiveServiceView;
 import io.serviceregistry.client.internal.watch.CountingWatchStreams;
 import io.serviceregistry.client.internal.watch.ReconnectingWatch;
-import io.serviceregistry.client.internal.watch.SharedWatchStreams;
-import io.serviceregistry.client.internal.watch.WatchDependencies;
 import io.serviceregistry.client.internal.watch.WatchListenerAdapter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, wires and owns the threads, channels and components of one registry client.
@@ -71,92 +59,82 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientRuntime implements AutoCloseable {
 
-    private static final Backoff.Bounds CALL_BACKOFF = new Backoff.Bounds(Duration.ofMillis(50), Duration.ofSeconds(1));
-    private static final Backoff.Bounds REGISTRATION_BACKOFF =
-            new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5));
-
     private final ClientConfig config;
-    private final RequestIdAllocator requestIds =
-            new RequestIdAllocator(UUID.randomUUID().toString());
     private final ExecutorService callbacks;
     private final ExecutorService listeners;
     private final ListenerNotifier notifier;
     private final DaemonScheduler scheduler;
-    private final DaemonScheduler tlsReloader;
-    private final NodeChannelPool channels;
-    private final NodeSelector selector;
-    private final CallExecutor caller;
-    private final RegistryRpcs calls;
-    private final RegistrationDependencies registrationEnvironment;
     private final DaemonScheduler watcher;
-    private final CountingWatchStreams watchStreams;
-    private final WatchDependencies watchEnvironment;
+    private final DaemonScheduler tlsReloader;
+    private final ClientResources shared;
+    private final ClusterConnections connections;
+    private final HomeRouter router;
     private final Set<ReconnectingWatch> watches = ConcurrentHashMap.newKeySet();
-    private final LiveServiceView.Environment viewEnvironment;
     private final Set<LiveServiceView> views = ConcurrentHashMap.newKeySet();
     private final Set<AutoRenewedRegistration> registrations = ConcurrentHashMap.newKeySet();
+    private final ManualRenewals renewals;
     private final SessionKeeper sessions;
     private final BackgroundLoop.Group loops;
     private final DeregisterOnExitHook exitHook;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    public ClientRuntime(ClientConfig config, @Nullable BearerToken token) {
+    public ClientRuntime(ClientConfig config, ClientCredentials credentials) {
         this.config = config;
-        // Read the TLS files first, so that a failure leaks no thread.
-        ClientTlsContexts tls = config.tls() == null ? null : new ClientTlsContexts(config.tls());
-        // ThreadLocalRandom must not be shared between threads, so look it up on each use.
-        RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
         callbacks = Executors.newCachedThreadPool(daemons(config.name() + "-callback-"));
         listeners = Executors.newSingleThreadExecutor(daemons(config.name() + "-listener-"));
         notifier = new ListenerNotifier(listeners, callbacks);
         scheduler = new DaemonScheduler(config.name() + "-keeper");
-        channels = new NodeChannelPool(config.addresses(), callbacks, tls, token);
-        selector = new NodeSelector(config.addresses(), new Random());
-        RegistryTimeTracker registryTime = new RegistryTimeTracker();
-        caller = new CallExecutor(
-                channels, selector, scheduler, callbacks, new Backoff(CALL_BACKOFF, random), registryTime);
-        calls = new RegistryRpcs(caller, requestIds, config.callDeadline(), config.attemptTimeout());
-        GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (node, header) -> {
-            selector.observeHeader(node, header);
-            selector.prefer(node);
-            registryTime.observe(header, true, scheduler.nowNanos());
-        });
-        LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, selector::ring, random);
-        streams.deliverTo(renewer);
-        Backoff backoff = new Backoff(REGISTRATION_BACKOFF, random);
-        InstantSource wallClock = InstantSource.system();
-        registrationEnvironment = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, notifier);
-        sessions = new SessionKeeper(calls, scheduler, renewer, callbacks, config.closeTimeout());
-        loops = new BackgroundLoop.Group(callbacks, new Backoff(REGISTRATION_BACKOFF, random));
-        exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
-        if (config.learnMembers()) {
-            var members = new GrpcClusterMemberLister(calls, channels, callbacks);
-            selector.setListener(new MemberDiscovery(config.addresses(), selector, members, scheduler, random));
-        }
         // Watches get their own thread, so that a large snapshot does not delay lease renewals.
         watcher = new DaemonScheduler(config.name() + "-watcher");
-        watchStreams = new CountingWatchStreams(new SharedWatchStreams(new GrpcWatchStreams(channels, watcher)));
-        watchEnvironment = new WatchDependencies(
-                watcher, watchStreams, selector, backoff, wallClock, watches::remove, channels::credentialChanges);
-        viewEnvironment = new LiveServiceView.Environment(watcher, watchEnvironment, notifier, wallClock);
+        shared = new ClientResources(
+                config,
+                scheduler,
+                watcher,
+                notifier,
+                new RpcCounters(),
+                new CopyOnWriteArrayList<>(),
+                new LeaseCounters(),
+                new CountingWatchStreams.Counters(),
+                watches::remove);
+        connections = new ClusterConnections(shared, credentials);
+        router = new HomeRouter(connections, shared, this::refreshHomes);
+        renewals = new ManualRenewals(router, registrations);
+        sessions = new SessionKeeper(router, scheduler, callbacks, config.closeTimeout());
+        loops = new BackgroundLoop.Group(
+                callbacks, new Backoff(ClusterConnection.BACKGROUND_BACKOFF, ClusterConnection.RANDOM));
+        exitHook = new DeregisterOnExitHook(config.name(), registrations, config.closeTimeout(), ClientRuntime::await);
         // TLS reloads get their own thread too, in case the disk hangs. It starts with its first task.
         tlsReloader = new DaemonScheduler(config.name() + "-roots");
-        if (tls != null && tls.mayChange()) {
-            scheduleTlsReload(tls);
-        }
+        credentials.reloadable().forEach(this::scheduleTlsReload);
     }
 
     private void scheduleTlsReload(ClientTlsContexts tls) {
         tlsReloader.schedule(ClientTlsContexts.RELOAD_INTERVAL.toNanos(), () -> {
             scheduleTlsReload(tls);
             if (tls.reload()) {
-                channels.certificateChanged();
+                connections.onTlsReloaded(tls);
             }
         });
     }
 
+    private void refreshHomes() {
+        registrations.forEach(AutoRenewedRegistration::refreshHome);
+        watches.forEach(ReconnectingWatch::refreshHome);
+        views.forEach(view -> view.watch().refreshHome());
+        sessions.refreshHomes();
+    }
+
+    /** Returns the RPCs of the cluster that the client was configured with, for calls without a namespace. */
     public RegistryRpcs calls() {
-        return calls;
+        return connections.first().calls();
+    }
+
+    public HomeRouter router() {
+        return router;
+    }
+
+    public ManualRenewals renewals() {
+        return renewals;
     }
 
     public SessionKeeper sessions() {
@@ -173,31 +151,31 @@ public final class ClientRuntime implements AutoCloseable {
     }
 
     public String clientId() {
-        return requestIds.clientId();
+        return connections.first().clientId();
     }
 
     public Optional<String> leader() {
-        return selector.leader();
+        return connections.first().leader();
     }
 
     /** Returns the client's cumulative counters and its open registrations, watches and views. */
     public ClientStats stats() {
-        LeaseCounters leases = registrationEnvironment.renewer().counts();
+        LeaseCounters leases = shared.leases();
         return new ClientStats(
-                caller.counts().snapshot(),
+                shared.calls().snapshot(),
                 leases.leases(),
                 OpenHandleCounters.registrations(registrations, leases),
                 OpenHandleCounters.watches(watches),
                 OpenHandleCounters.views(views),
-                watchStreams.counts());
+                shared.streams().snapshot());
     }
 
     public void addObserver(CallObserver observer) {
-        caller.addObserver(observer);
+        shared.observers().add(observer);
     }
 
     public void removeObserver(CallObserver observer) {
-        caller.removeObserver(observer);
+        shared.observers().remove(observer);
     }
 
     public void requireOpen() {
@@ -209,7 +187,8 @@ public final class ClientRuntime implements AutoCloseable {
     /** Registers an instance in the background and keeps renewing its lease. */
     public AutoRenewedRegistration keepRegistered(InstanceSpec spec, RegistrationOptions options) {
         requireOpen();
-        AutoRenewedRegistration registration = new AutoRenewedRegistration(spec, options, registrationEnvironment);
+        AutoRenewedRegistration registration = new AutoRenewedRegistration(
+                spec, options, router.routeOf(spec.key().namespace(), ClusterConnection::registrations));
         registrations.add(registration);
         CompletableFuture<?> unused = registration.terminated().thenRun(() -> registrations.remove(registration));
         if (options.deregisterOnExit()) {
@@ -221,8 +200,11 @@ public final class ClientRuntime implements AutoCloseable {
 
     public ReconnectingWatch watch(WatchQuery query, WatchListener listener) {
         requireOpen();
-        ReconnectingWatch watch =
-                new ReconnectingWatch(query, new WatchListenerAdapter(listener, notifier), watchEnvironment);
+        ReconnectingWatch watch = new ReconnectingWatch(
+                query,
+                new WatchListenerAdapter(listener, notifier),
+                router.watchRouteOf(query.namespace(), query.cluster()),
+                false);
         watches.add(watch);
         watch.start();
         return watch;
@@ -230,7 +212,9 @@ public final class ClientRuntime implements AutoCloseable {
 
     public LiveServiceView view(ViewQuery query) {
         requireOpen();
-        LiveServiceView view = new LiveServiceView(query, viewEnvironment);
+        var route = router.watchRouteOf(query.namespace(), query.cluster());
+        LiveServiceView view = new LiveServiceView(
+                query, new LiveServiceView.Environment(watcher, route, notifier, InstantSource.system()));
         views.add(view);
         return view.start();
     }
@@ -244,8 +228,7 @@ public final class ClientRuntime implements AutoCloseable {
     /** Downloads a backup to a file. Blocks. */
     public BackupSummary backup(Path file, ReadOptions read, BackupProgress progress) throws IOException {
         requireOpen();
-        return new BackupDownloader(channels, selector, scheduler::nowNanos, config.callDeadline())
-                .downloadTo(file, ClientRequestMapper.read(read), progress);
+        return connections.first().newBackupDownloader().downloadTo(file, ClientRequestMapper.read(read), progress);
     }
 
     /** Returns the executor that completes the futures given to the application. */
@@ -271,11 +254,11 @@ public final class ClientRuntime implements AutoCloseable {
         awaitAll(views.stream().map(LiveServiceView::close), Duration.ofSeconds(1));
         awaitAll(watches.stream().map(ReconnectingWatch::close), Duration.ofSeconds(1));
         exitHook.uninstall();
-        caller.close();
+        connections.failCalls();
         tlsReloader.close();
         watcher.close();
         scheduler.close();
-        channels.close();
+        connections.close();
         listeners.shutdown();
         callbacks.shutdown();
     }

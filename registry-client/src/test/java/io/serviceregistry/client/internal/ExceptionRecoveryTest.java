@@ -139,7 +139,7 @@ class ExceptionRecoveryTest {
                     ViewQuery.of("payments"),
                     new LiveServiceView.Environment(
                             scheduler,
-                            new WatchDependencies(
+                            () -> new WatchDependencies(
                                     scheduler,
                                     fault.wrap(WatchStreams.class, streams),
                                     new NodeSelector(List.of("a", "b"), new Random(1)),

@@ -136,7 +136,7 @@ class OpenHandleCountersTest {
                 ended -> {},
                 () -> 0);
         LiveServiceView view = new LiveServiceView(
-                        query, new LiveServiceView.Environment(scheduler, watches, notifier, () -> Instant.EPOCH))
+                        query, new LiveServiceView.Environment(scheduler, () -> watches, notifier, () -> Instant.EPOCH))
                 .start();
         scheduler.drain();
         return view;

@@ -72,7 +72,8 @@ public final class SharedFederation implements Shared.Restorable, AutoCloseable 
 
     SharedFederation() throws Exception {
         for (String name : List.of(EAST, WEST, NORTH)) {
-            String settings = COMMON_SETTINGS + (name.equals(EAST) ? EAST_SETTINGS.formatted(dnsPort) : "");
+            String settings =
+                    COMMON_SETTINGS + (name.equals(EAST) ? EAST_SETTINGS.formatted(dnsPort) : "kv: {enabled: true}\n");
             clusters.put(
                     name, new InProcessCluster(1, directory.path().resolve(name), settings, name, Optional.empty()));
         }

@@ -31,7 +31,7 @@ public final class RenewCliCommand extends CliCommand {
         long leaseId = lease != null
                 ? lease
                 : session.client().getInstance(instance.key()).instance().leaseId();
-        Renewals renewals = session.client().renew(List.of(leaseId));
+        Renewals renewals = session.client().renew(instance.key().namespace(), List.of(leaseId));
         RenewalStatus status = renewals.outcomes().getOrDefault(leaseId, RenewalStatus.UNRECOGNIZED);
         throwUnlessRenewed(leaseId, status);
         session.print(

@@ -38,8 +38,8 @@ public final class CallExecutor implements AutoCloseable {
     final RetryBudget budget;
     final RegistryTimeTracker registryTime;
     private final Set<RetryingCall<?, ?>> inFlight = ConcurrentHashMap.newKeySet();
-    private final RpcCounters counts = new RpcCounters();
-    private final List<CallObserver> observers = new CopyOnWriteArrayList<>();
+    private final RpcCounters counts;
+    private final List<CallObserver> observers;
     private volatile @Nullable RegistryException lastFailure;
     private volatile boolean closed;
 
@@ -50,6 +50,29 @@ public final class CallExecutor implements AutoCloseable {
             Executor executor,
             Backoff backoff,
             RegistryTimeTracker registryTime) {
+        this(
+                transport,
+                selector,
+                scheduler,
+                executor,
+                backoff,
+                registryTime,
+                new RpcCounters(),
+                new CopyOnWriteArrayList<>());
+    }
+
+    /** Creates an executor whose counters and thread-safe list of observers may be shared with the executors of other clusters. */
+    public CallExecutor(
+            NodeTransport transport,
+            NodeSelector selector,
+            SerialScheduler scheduler,
+            Executor executor,
+            Backoff backoff,
+            RegistryTimeTracker registryTime,
+            RpcCounters counts,
+            List<CallObserver> observers) {
+        this.counts = counts;
+        this.observers = observers;
         this.transport = transport;
         this.selector = selector;
         this.scheduler = scheduler;
@@ -69,6 +92,9 @@ public final class CallExecutor implements AutoCloseable {
         CompletableFuture<R> result = attempts.result().whenComplete((response, error) -> {
             inFlight.remove(attempts);
             RegistryException failure = error == null ? null : GrpcExceptionMapper.asRegistryException(error);
+            if (failure != null && failure.reason() == ErrorReason.WRONG_CLUSTER) {
+                return; // the call continues in another cluster
+            }
             counted.recordResult(failure);
             for (CallObserver observer : observers) {
                 notifyObserver(observer, call.name(), failure, startedNanos);

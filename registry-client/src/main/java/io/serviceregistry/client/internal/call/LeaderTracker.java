@@ -58,7 +58,8 @@ final class LeaderTracker {
         return Optional.ofNullable(leaderAddress);
     }
 
-    private void reset() {
+    void reset() {
+        cluster = ClusterIdentity.UNKNOWN;
         addressByNodeId.clear();
         leaderId = "";
         leaderAddress = null;

@@ -83,6 +83,12 @@ public final class NodeSelector {
         }
     }
 
+    /** Starts over with other configured addresses, which may belong to another cluster. */
+    public synchronized void reset(List<String> addresses) {
+        setRing(addresses);
+        leaderTracker.reset();
+    }
+
     /** Sets the only listener for node responses and failures. */
     public void setListener(HealthListener newListener) {
         listener = newListener;

@@ -126,11 +126,25 @@ public final class RegistryRpcs implements RegistrationRpcs {
 
     /** Limits each call to {@code deadline} and each of its attempts to {@code attemptTimeout}. */
     public RegistryRpcs(CallExecutor caller, RequestIdAllocator ids, Duration deadline, Duration attemptTimeout) {
+        this(caller, ids, new RequestIdTimeSource(caller), deadline, attemptTimeout);
+    }
+
+    private RegistryRpcs(
+            CallExecutor caller,
+            RequestIdAllocator ids,
+            RequestIdTimeSource stamps,
+            Duration deadline,
+            Duration attemptTimeout) {
         this.caller = caller;
         this.ids = ids;
-        this.stamps = new RequestIdTimeSource(caller);
+        this.stamps = stamps;
         this.deadline = deadline;
         this.attemptTimeout = attemptTimeout;
+    }
+
+    /** Returns the same RPCs with another call deadline. If it has passed, a call makes one brief attempt. */
+    public RegistryRpcs withDeadline(Duration other) {
+        return other.equals(deadline) ? this : new RegistryRpcs(caller, ids, stamps, other, attemptTimeout);
     }
 
     public CompletableFuture<RegisterResponse> register(RegisterRequest.Builder request) {

@@ -25,7 +25,7 @@ public final class RpcCounters {
 
     private final Map<String, MethodCounters> methods = new ConcurrentHashMap<>();
 
-    RpcCounters() {
+    public RpcCounters() {
         List<ServiceDescriptor> services = List.of(
                 RegistrationServiceGrpc.getServiceDescriptor(),
                 DiscoveryServiceGrpc.getServiceDescriptor(),

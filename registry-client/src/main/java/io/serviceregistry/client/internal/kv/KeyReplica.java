@@ -2,7 +2,9 @@ package io.serviceregistry.client.internal.kv;
 
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
+import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.client.kv.StoredKey;
 import io.serviceregistry.proto.v1.KeyEntry;
 import io.serviceregistry.proto.v1.KeyValueServiceGrpc;
@@ -11,23 +13,28 @@ import io.serviceregistry.proto.v1.ListKeysResponse;
 import io.serviceregistry.proto.v1.WatchKeysRequest;
 import io.serviceregistry.proto.v1.WatchKeysResponse;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * An immutable copy of the keys with a prefix at one revision. Its methods block, and throw {@link CancellationException} once
  * {@code cancelled} completes.
  */
-record KeyReplica(KeyReplica.Source source, SortedMap<String, StoredKey> entries, long revision) {
+record KeyReplica(
+        KeyReplica.Source source, SortedMap<String, StoredKey> entries, ClusterIdentity cluster, long revision) {
     private static final int MAX_PAGE_SIZE = 1_000;
 
     /** The keys to copy. */
-    record Source(RegistryRpcs calls, String namespace, String prefix, CompletableFuture<?> cancelled) {
-        private <R> R await(CompletableFuture<R> call) {
-            return BlockingCalls.joinUnless(call, cancelled).orElseThrow(CancellationException::new);
+    record Source(HomeRouter router, String namespace, String prefix, CompletableFuture<?> cancelled) {
+        private <R> R await(Function<RegistryRpcs, CompletableFuture<R>> call) {
+            return BlockingCalls.joinUnless(router.call(namespace, call), cancelled)
+                    .orElseThrow(CancellationException::new);
         }
     }
 
@@ -41,17 +48,24 @@ record KeyReplica(KeyReplica.Source source, SortedMap<String, StoredKey> entries
             SortedMap<String, StoredKey> entries = new TreeMap<>();
             long first = 0;
             long last;
+            Set<ClusterIdentity> clusters = new HashSet<>();
             do {
-                ListKeysResponse page = source.await(source.calls()
-                        .linearizableRead(
-                                KeyValueServiceGrpc.getListKeysMethod(), request.build(), ListKeysResponse::getHeader));
+                ListKeysResponse page = source.await(calls -> calls.linearizableRead(
+                        KeyValueServiceGrpc.getListKeysMethod(), request.build(), ListKeysResponse::getHeader));
                 page.getEntriesList().forEach(entry -> entries.put(entry.getKey(), storedKey(entry)));
                 last = page.getRevision();
+                clusters.add(ClusterIdentity.of(page.getHeader()));
                 first = first == 0 ? last : first;
                 request.setPageToken(page.getNextPageToken());
             } while (!request.getPageToken().isEmpty());
-            Optional<KeyReplica> replica =
-                    Optional.of(new KeyReplica(source, Collections.unmodifiableSortedMap(entries), first));
+            if (clusters.size() > 1) {
+                continue; // the namespace has moved between two pages
+            }
+            Optional<KeyReplica> replica = Optional.of(new KeyReplica(
+                    source,
+                    Collections.unmodifiableSortedMap(entries),
+                    clusters.iterator().next(),
+                    first));
             while (replica.isPresent() && replica.get().revision() < last) {
                 replica = replica.get().poll(1);
             }
@@ -69,23 +83,23 @@ record KeyReplica(KeyReplica.Source source, SortedMap<String, StoredKey> entries
                 .setAfterRevision(revision)
                 .setWaitMillis(waitMillis)
                 .build();
-        WatchKeysResponse changes = source.await(source.calls()
-                .longPoll(
-                        KeyValueServiceGrpc.getWatchKeysMethod(),
-                        request,
-                        CallRetrySafety.READ,
-                        waitMillis,
-                        WatchKeysResponse::getHeader));
-        if (changes.getResync()) {
+        WatchKeysResponse changes = source.await(calls -> calls.longPoll(
+                KeyValueServiceGrpc.getWatchKeysMethod(),
+                request,
+                CallRetrySafety.READ,
+                waitMillis,
+                WatchKeysResponse::getHeader));
+        if (changes.getResync() || !ClusterIdentity.of(changes.getHeader()).continues(cluster)) {
             return Optional.empty();
         }
         if (changes.getWrittenCount() + changes.getDeletedCount() == 0) {
-            return Optional.of(new KeyReplica(source, entries, changes.getRevision()));
+            return Optional.of(new KeyReplica(source, entries, cluster, changes.getRevision()));
         }
         SortedMap<String, StoredKey> next = new TreeMap<>(entries);
         changes.getDeletedList().forEach(next::remove);
         changes.getWrittenList().forEach(entry -> next.put(entry.getKey(), storedKey(entry)));
-        return Optional.of(new KeyReplica(source, Collections.unmodifiableSortedMap(next), changes.getRevision()));
+        return Optional.of(
+                new KeyReplica(source, Collections.unmodifiableSortedMap(next), cluster, changes.getRevision()));
     }
 
     static StoredKey storedKey(KeyEntry entry) {

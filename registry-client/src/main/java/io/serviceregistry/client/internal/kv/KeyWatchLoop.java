@@ -21,7 +21,8 @@ final class KeyWatchLoop implements KeyWatch {
     KeyWatchLoop(ClientRuntime runtime, String namespace, String prefix, Listener listener) {
         this.listener = listener;
         this.loop = runtime.loops().newLoop("the watch of keys " + namespace + '/' + prefix);
-        this.replica = KeyReplica.load(new KeyReplica.Source(runtime.calls(), namespace, prefix, loop.stopRequested()));
+        this.replica =
+                KeyReplica.load(new KeyReplica.Source(runtime.router(), namespace, prefix, loop.stopRequested()));
     }
 
     KeyWatchLoop start() {

@@ -3,7 +3,7 @@ package io.serviceregistry.client.internal.kv;
 import com.google.protobuf.ByteString;
 import io.serviceregistry.client.internal.ClientRuntime;
 import io.serviceregistry.client.internal.call.BlockingCalls;
-import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.client.kv.KeyValueStore;
 import io.serviceregistry.client.kv.KeyValueTransaction;
 import io.serviceregistry.client.kv.KeyWatch;
@@ -38,16 +38,20 @@ public final class RemoteKeyValueStore implements KeyValueStore {
         GetKeyRequest request =
                 GetKeyRequest.newBuilder().setNamespace(namespace).setKey(key).build();
         GetKeyResponse response = BlockingCalls.join(
-                calls().linearizableRead(KeyValueServiceGrpc.getGetKeyMethod(), request, GetKeyResponse::getHeader),
+                router().call(
+                                namespace,
+                                calls -> calls.linearizableRead(
+                                        KeyValueServiceGrpc.getGetKeyMethod(), request, GetKeyResponse::getHeader)),
                 false);
         return response.hasEntry() ? Optional.of(KeyReplica.storedKey(response.getEntry())) : Optional.empty();
     }
 
     @Override
     public List<StoredKey> list(String prefix) {
-        return List.copyOf(KeyReplica.load(new KeyReplica.Source(calls(), namespace, prefix, new CompletableFuture<>()))
-                .entries()
-                .values());
+        return List.copyOf(
+                KeyReplica.load(new KeyReplica.Source(router(), namespace, prefix, new CompletableFuture<>()))
+                        .entries()
+                        .values());
     }
 
     @Override
@@ -61,9 +65,9 @@ public final class RemoteKeyValueStore implements KeyValueStore {
         return new TransactionBuilder();
     }
 
-    private RegistryRpcs calls() {
+    private HomeRouter router() {
         runtime.requireOpen();
-        return runtime.calls();
+        return runtime.router();
     }
 
     /** Builds a request. The registry applies deletions before writes, so a deletion drops the earlier writes that it covers. */
@@ -114,10 +118,13 @@ public final class RemoteKeyValueStore implements KeyValueStore {
         public long commit() {
             TransactRequest.Builder complete = request.clone().addAllWrites(writes);
             return BlockingCalls.join(
-                            calls().writeWithId(
-                                            KeyValueServiceGrpc.getTransactMethod(),
-                                            id -> complete.setRequestId(id).build(),
-                                            TransactResponse::getHeader),
+                            router().call(
+                                            namespace,
+                                            calls -> calls.writeWithId(
+                                                    KeyValueServiceGrpc.getTransactMethod(),
+                                                    id -> complete.setRequestId(id)
+                                                            .build(),
+                                                    TransactResponse::getHeader)),
                             true)
                     .getRevision();
         }

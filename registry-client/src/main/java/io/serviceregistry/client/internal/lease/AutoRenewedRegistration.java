@@ -15,6 +15,7 @@ import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.proto.v1.Instance;
@@ -41,7 +42,8 @@ public final class AutoRenewedRegistration implements RenewalListener {
 
     private static final Logger log = LoggerFactory.getLogger(AutoRenewedRegistration.class);
 
-    private final RegistrationDependencies env;
+    private final HomeRoute<RegistrationDependencies> route;
+    private volatile RegistrationDependencies env; // of the cluster that serves the namespace
     private final InstanceKey key;
     private final RegistrationOptions options;
     private final DesiredInstanceSpec desired;
@@ -56,21 +58,28 @@ public final class AutoRenewedRegistration implements RenewalListener {
     private volatile @Nullable RegistryException failure; // last Register failure; null once registered
     private boolean closing;
     private @Nullable PendingRegistration pending;
-    private long leaseId; // the last lease granted, or 0
+    private @Nullable PreviousHomeLease previousHome;
+    private volatile long leaseId; // the last lease granted, or 0
     private long revision; // revision at which the lease was granted
     private boolean hasLease;
     /** A Register request with a lost outcome that could not be verified, because this client may not read the instance. */
     private @Nullable PendingRegistration unverified;
 
     public AutoRenewedRegistration(InstanceSpec spec, RegistrationOptions options, RegistrationDependencies env) {
-        this.env = env;
+        this(spec, options, () -> env);
+    }
+
+    public AutoRenewedRegistration(
+            InstanceSpec spec, RegistrationOptions options, HomeRoute<RegistrationDependencies> route) {
+        this.route = route;
+        this.env = route.current();
         this.key = spec.key();
         this.options = options;
         this.desired = new DesiredInstanceSpec(spec, env.notifier().completions());
         this.state = new RegistrationStateHolder(spec.key(), options.listener(), env);
         this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
         this.epoch = new RegistrationEpoch(loop, env.backoff(), env.limiter());
-        this.updates = new InstanceUpdateSender(desired, env.calls(), epoch, this::fence, this::loseLease);
+        this.updates = new InstanceUpdateSender(desired, () -> env.calls(), epoch, this::fence, this::loseLease);
     }
 
     /** Starts registering. Must be called once. Thread-safe. */
@@ -91,6 +100,21 @@ public final class AutoRenewedRegistration implements RenewalListener {
     /** Returns the last known failure that prevents registration, if any. Thread-safe. */
     public Optional<RegistryException> lastFailure() {
         return Optional.ofNullable(failure).or(env.calls()::lastFailure);
+    }
+
+    /** Returns the last lease granted, or 0. Thread-safe. */
+    public long leaseId() {
+        return leaseId;
+    }
+
+    /** Registers in the new home of the namespace, if it has moved. Thread-safe. */
+    public void refreshHome() {
+        loop.execute(() -> {
+            if (!closing && !state.current().isFinal() && route.refresh()) {
+                switchCluster();
+                registerAgain();
+            }
+        });
     }
 
     public RegistrationOptions options() {
@@ -130,6 +154,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
                 return;
             }
             closing = true;
+            releasePreviousHome();
             env.renewer().stopRenewing(leaseId);
             if (!options.deregisterOnClose() || (!hasLease && pending == null)) {
                 terminate(new RegistrationState.Closed());
@@ -164,6 +189,36 @@ public final class AutoRenewedRegistration implements RenewalListener {
                 terminate(new RegistrationState.Closed());
             }
         });
+    }
+
+    /** Continues in the current cluster of the route, in which earlier leases and request ids are meaningless. */
+    private void switchCluster() {
+        if (pending != null) {
+            env.calls().releaseId(pending.id());
+        }
+        PreviousHomeLease earlier = previousHome;
+        previousHome = hasLease ? PreviousHomeLease.handOver(env, key, leaseId) : null;
+        env = route.current();
+        epoch.next(env.limiter());
+        leaseId = earlier == null ? 0 : earlier.leaseIdIn(env);
+        hasLease = false;
+        pending = null;
+        unverified = null;
+        if (earlier != null) {
+            earlier.release();
+        }
+    }
+
+    private void followRedirect(RegistryException redirect) {
+        RegistryException notFollowed = route.follow(redirect).orElse(null);
+        switchCluster();
+        if (notFollowed == null) {
+            registerAgain();
+        } else {
+            failure = notFollowed;
+            log.info("Failed to register {}; retrying: {}", key, notFollowed.getMessage());
+            epoch.retry(this::registerAgain);
+        }
     }
 
     private void registerAgain() {
@@ -224,6 +279,7 @@ public final class AutoRenewedRegistration implements RenewalListener {
         pending = null;
         failure = null;
         epoch.onSuccess();
+        route.onAccepted();
         hasLease = true;
         unverified = null;
         leaseId = newLeaseId;
@@ -243,6 +299,10 @@ public final class AutoRenewedRegistration implements RenewalListener {
     }
 
     private void registerFailed(PendingRegistration attempt, RegistryException error) {
+        if (error.reason() == ErrorReason.WRONG_CLUSTER && !closing) {
+            followRedirect(error);
+            return;
+        }
         failure = error;
         if (error instanceof AccessRefusedException denial) {
             state.onDenied(denial, leaseId == 0);
@@ -286,7 +346,9 @@ public final class AutoRenewedRegistration implements RenewalListener {
                 response -> reclaimed(lost, response.getHeader(), response.getInstance()),
                 error -> {
                     unverified = error instanceof AccessRefusedException ? lost : null;
-                    if (error instanceof InstanceNotFoundException || unverified != null) {
+                    if (error instanceof InstanceNotFoundException
+                            || error.reason() == ErrorReason.WRONG_CLUSTER
+                            || unverified != null) {
                         reclaimed(lost, ResponseHeader.getDefaultInstance(), null);
                     } else {
                         epoch.retry(() -> reclaim(lost));
@@ -382,9 +444,16 @@ public final class AutoRenewedRegistration implements RenewalListener {
             env.calls().releaseId(pending.id());
             pending = null;
         }
+        releasePreviousHome();
         desired.failWaiters(new IllegalStateException("registration: " + last + " (expected: open)"));
         env.renewer().counts().recordTermination(last);
         state.transitionTo(last);
         env.notifier().completions().execute(() -> terminated.complete(null));
+    }
+
+    private void releasePreviousHome() {
+        if (previousHome != null) {
+            previousHome.release();
+        }
     }
 }

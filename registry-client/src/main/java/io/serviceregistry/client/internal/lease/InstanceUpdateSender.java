@@ -1,5 +1,6 @@
 package io.serviceregistry.client.internal.lease;
 
+import io.serviceregistry.client.ErrorReason;
 import io.serviceregistry.client.InstanceNotFoundException;
 import io.serviceregistry.client.InstanceSpec;
 import io.serviceregistry.client.InstanceUpdate;
@@ -12,6 +13,7 @@ import io.serviceregistry.client.internal.model.ClientRequestMapper;
 import io.serviceregistry.proto.v1.RequestId;
 import io.serviceregistry.proto.v1.UpdateRequest;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Sends the spec changes of a registered instance to the registry, one update at a time, until none is pending.
@@ -21,7 +23,7 @@ import java.util.Optional;
 final class InstanceUpdateSender {
 
     private final DesiredInstanceSpec desired;
-    private final RegistrationRpcs calls;
+    private final Supplier<RegistrationRpcs> cluster;
     private final RegistrationEpoch epoch;
     private final Runnable onReplaced;
     private final Runnable onLeaseLost;
@@ -30,12 +32,12 @@ final class InstanceUpdateSender {
 
     InstanceUpdateSender(
             DesiredInstanceSpec desired,
-            RegistrationRpcs calls,
+            Supplier<RegistrationRpcs> cluster,
             RegistrationEpoch epoch,
             Runnable onReplaced,
             Runnable onLeaseLost) {
         this.desired = desired;
-        this.calls = calls;
+        this.cluster = cluster;
         this.epoch = epoch;
         this.onReplaced = onReplaced;
         this.onLeaseLost = onLeaseLost;
@@ -65,6 +67,7 @@ final class InstanceUpdateSender {
         inFlight = true;
         InstanceSpec spec = desired.current();
         long version = desired.version();
+        RegistrationRpcs calls = cluster.get();
         epoch.onCompletion(
                 calls.nextId(),
                 id -> send(
@@ -79,6 +82,7 @@ final class InstanceUpdateSender {
 
     private void send(UpdateRequest request, InstanceSpec spec, long version) {
         RequestId id = request.getRequestId();
+        RegistrationRpcs calls = cluster.get();
         epoch.onCompletion(
                 calls.updateAs(request).whenComplete((response, error) -> calls.releaseId(id)),
                 response -> {
@@ -93,7 +97,9 @@ final class InstanceUpdateSender {
     private void failed(RegistryException error) {
         if (error instanceof LeaseReplacedException) {
             onReplaced.run();
-        } else if (error instanceof LeaseUnknownException || error instanceof InstanceNotFoundException) {
+        } else if (error instanceof LeaseUnknownException
+                || error instanceof InstanceNotFoundException
+                || error.reason() == ErrorReason.WRONG_CLUSTER) {
             onLeaseLost.run();
         } else if (error instanceof InvalidFieldException) {
             desired.revert(error);

@@ -3,6 +3,7 @@ package io.serviceregistry.client.internal.lease;
 import io.serviceregistry.client.ClientStats;
 import io.serviceregistry.client.RegistrationState;
 import io.serviceregistry.client.RenewalStatus;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -12,7 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class LeaseCounters {
 
-    private volatile int active;
+    private final AtomicInteger active = new AtomicInteger();
     private final LongAdder sent = new LongAdder();
     private final LongAdder renewed = new LongAdder();
     private final LongAdder recovered = new LongAdder();
@@ -26,8 +27,8 @@ public final class LeaseCounters {
     private final LongAdder lost = new LongAdder();
     private final LongAdder reRegistered = new LongAdder();
 
-    void active(int leases) {
-        active = leases;
+    void addActive(int leases) {
+        active.addAndGet(leases);
     }
 
     void sent(int renewals) {
@@ -74,7 +75,7 @@ public final class LeaseCounters {
 
     public ClientStats.Leases leases() {
         return new ClientStats.Leases(
-                active,
+                active.get(),
                 sent.sum(),
                 renewed.sum(),
                 recovered.sum(),

@@ -59,11 +59,11 @@ public final class LeaseRenewer {
     private final RenewalStreams streams;
     private final RenewalNodeSelector nodes;
     private final RandomGenerator random;
-    private final LeaseCounters counts = new LeaseCounters();
+    private final LeaseCounters counts;
 
     private final Map<Long, TrackedLease> leases = new HashMap<>();
     private final RenewalQueue dueQueue = new RenewalQueue();
-    private final OutstandingRenewals outstanding = new OutstandingRenewals(counts);
+    private final OutstandingRenewals outstanding;
     private final Set<String> streamsTo = new HashSet<>();
 
     private long lastCorrelationId;
@@ -77,6 +77,18 @@ public final class LeaseRenewer {
      */
     public LeaseRenewer(
             SerialScheduler scheduler, RenewalStreams streams, Supplier<List<String>> nodes, RandomGenerator random) {
+        this(scheduler, streams, nodes, random, new LeaseCounters());
+    }
+
+    /** Creates a renewer whose counters may be shared with the renewers of other clusters. */
+    public LeaseRenewer(
+            SerialScheduler scheduler,
+            RenewalStreams streams,
+            Supplier<List<String>> nodes,
+            RandomGenerator random,
+            LeaseCounters counts) {
+        this.counts = counts;
+        this.outstanding = new OutstandingRenewals(counts);
         this.loop = new RecoveringScheduler(scheduler, this::recover);
         this.streams = streams;
         this.nodes = new RenewalNodeSelector(nodes);
@@ -92,8 +104,7 @@ public final class LeaseRenewer {
     public void startRenewing(
             long leaseId, ClusterIdentity cluster, long ttlNanos, long grantedNanos, RenewalListener listener) {
         TrackedLease lease = new TrackedLease(leaseId, cluster, ttlNanos, grantedNanos, listener);
-        leases.put(leaseId, lease);
-        counts.active(leases.size());
+        counts.addActive(leases.put(leaseId, lease) == null ? 1 : 0);
         dueQueue.schedule(lease, lease.dueAfter(random.nextDouble()));
         scheduleTick();
     }
@@ -107,7 +118,7 @@ public final class LeaseRenewer {
     public void stopRenewing(long leaseId) {
         TrackedLease lease = leases.remove(leaseId);
         if (lease != null) {
-            counts.active(leases.size());
+            counts.addActive(-1);
             lease.dropped = true;
             dueQueue.cancel(lease, leases.size());
         }

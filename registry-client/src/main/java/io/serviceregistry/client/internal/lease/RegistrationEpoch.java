@@ -17,7 +17,7 @@ final class RegistrationEpoch {
 
     private final SerialScheduler scheduler;
     private final Backoff backoff;
-    private final RegisterConcurrencyLimiter limiter;
+    private RegisterConcurrencyLimiter limiter;
     private int number;
     private int failures; // consecutive
 
@@ -31,6 +31,12 @@ final class RegistrationEpoch {
     void next() {
         number++;
         limiter.release(this);
+    }
+
+    /** Starts a new epoch in another cluster, which has its own limiter. */
+    void next(RegisterConcurrencyLimiter other) {
+        next();
+        limiter = other;
     }
 
     /**

@@ -108,13 +108,15 @@ final class LockAcquisition {
                 .setWaitMillis(waitMillis)
                 .build();
         return BlockingCalls.joinUnless(
-                runtime.calls()
-                        .longPoll(
-                                LockServiceGrpc.getAcquireLockMethod(),
-                                request,
-                                CallRetrySafety.REPEATABLE_WRITE,
-                                waitMillis,
-                                AcquireLockResponse::getHeader),
+                runtime.router()
+                        .call(
+                                namespace,
+                                calls -> calls.longPoll(
+                                        LockServiceGrpc.getAcquireLockMethod(),
+                                        request,
+                                        CallRetrySafety.REPEATABLE_WRITE,
+                                        waitMillis,
+                                        AcquireLockResponse::getHeader)),
                 session.ended(),
                 cancelled);
     }

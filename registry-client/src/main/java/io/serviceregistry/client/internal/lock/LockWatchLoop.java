@@ -5,6 +5,7 @@ import io.serviceregistry.client.internal.call.BackgroundLoop;
 import io.serviceregistry.client.internal.call.BlockingCalls;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.client.lock.LockHolder;
 import io.serviceregistry.client.lock.LockWatch;
 import io.serviceregistry.proto.v1.HeldLock;
@@ -15,7 +16,7 @@ import java.util.Optional;
 
 /** Follows the holder of a lock by long polling. Thread-safe. */
 final class LockWatchLoop implements LockWatch {
-    private final RegistryRpcs calls;
+    private final HomeRouter router;
     private final WatchLockRequest request;
     private final Listener listener;
     private final BackgroundLoop loop;
@@ -23,7 +24,7 @@ final class LockWatchLoop implements LockWatch {
     private boolean reported; // confined to the loop's thread
 
     LockWatchLoop(ClientRuntime runtime, String namespace, String name, HeldLock initial, Listener listener) {
-        this.calls = runtime.calls();
+        this.router = runtime.router();
         this.request = WatchLockRequest.newBuilder()
                 .setNamespace(namespace)
                 .setName(name)
@@ -56,13 +57,16 @@ final class LockWatchLoop implements LockWatch {
             return;
         }
         long revision = known.getModifiedRevision();
-        var poll = calls.longPoll(
-                LockServiceGrpc.getWatchLockMethod(),
-                request.toBuilder().setKnownRevision(revision).build(),
-                CallRetrySafety.READ,
-                request.getWaitMillis(),
-                WatchLockResponse::getHeader);
+        long sessionId = known.getSessionId(); // another home may have the same revision
+        var poll = router.call(
+                request.getNamespace(),
+                calls -> calls.longPoll(
+                        LockServiceGrpc.getWatchLockMethod(),
+                        request.toBuilder().setKnownRevision(revision).build(),
+                        CallRetrySafety.READ,
+                        request.getWaitMillis(),
+                        WatchLockResponse::getHeader));
         BlockingCalls.joinUnless(poll, loop.stopRequested()).ifPresent(response -> known = response.getLock());
-        reported = known.getModifiedRevision() == revision;
+        reported = known.getModifiedRevision() == revision && known.getSessionId() == sessionId;
     }
 }

@@ -133,6 +133,7 @@ public final class RemoteLockClient implements LockClient {
 
     private <Q, R> R read(MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
         runtime.requireOpen();
-        return BlockingCalls.join(runtime.calls().linearizableRead(method, request, header), false);
+        return BlockingCalls.join(
+                runtime.router().call(namespace, calls -> calls.linearizableRead(method, request, header)), false);
     }
 }

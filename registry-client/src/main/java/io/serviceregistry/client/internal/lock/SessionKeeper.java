@@ -9,6 +9,8 @@ import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.client.internal.call.RegistryRpcs;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
 import io.serviceregistry.client.internal.lease.LeaseRenewer;
+import io.serviceregistry.client.internal.route.ClusterConnection;
+import io.serviceregistry.client.internal.route.HomeRouter;
 import io.serviceregistry.proto.v1.CloseSessionRequest;
 import io.serviceregistry.proto.v1.CloseSessionResponse;
 import io.serviceregistry.proto.v1.LockServiceGrpc;
@@ -17,7 +19,6 @@ import io.serviceregistry.proto.v1.OpenSessionResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -27,23 +28,27 @@ public final class SessionKeeper {
     /** Maximum number of sessions opened for one request. The first is often slow because it has to connect. */
     private static final int MAX_SLOW_OPENS = 3;
 
-    private final RegistryRpcs calls;
+    private static final String CLIENT_CLOSED = "the client was closed";
+
+    private final HomeRouter router;
     private final SerialScheduler scheduler;
-    private final LeaseRenewer renewer;
+
     private final Executor callbacks;
     private final Duration closeTimeout;
-    private final Set<RenewedSession> sessions = ConcurrentHashMap.newKeySet();
+    private final Map<RenewedSession, Opened> sessions = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    public SessionKeeper(
-            RegistryRpcs calls,
-            SerialScheduler scheduler,
-            LeaseRenewer renewer,
-            Executor callbacks,
-            Duration closeTimeout) {
-        this.calls = calls;
+    /** A session, and the cluster in which its id is valid. */
+    private record Opened(String namespace, ClusterConnection cluster, OpenSessionResponse response) {
+        CompletableFuture<?> close() {
+            return closeIn(cluster.calls(), namespace, response.getSession().getId());
+        }
+    }
+
+    public SessionKeeper(HomeRouter router, SerialScheduler scheduler, Executor callbacks, Duration closeTimeout) {
+        this.router = router;
         this.scheduler = scheduler;
-        this.renewer = renewer;
+
         this.callbacks = callbacks;
         this.closeTimeout = closeTimeout;
     }
@@ -51,7 +56,18 @@ public final class SessionKeeper {
     /** Reports the loss of all sessions, and closes each when its listeners have returned. */
     public CompletableFuture<Void> closeAll() {
         closed = true;
-        return CompletableFuture.allOf(sessions.stream().map(this::loseAndClose).toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(sessions.keySet().stream()
+                .map(session -> loseAndClose(session, CLIENT_CLOSED))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Ends the sessions whose namespace has moved, because other clients can acquire their locks in the new home. */
+    public void refreshHomes() {
+        sessions.forEach((session, opened) -> {
+            if (!router.homeOf(opened.namespace()).equals(opened.cluster())) {
+                var unused = loseAndClose(session, "its namespace has moved to another cluster");
+            }
+        });
     }
 
     /** Opens a session, or returns empty once {@code cancelled} completes. A session that opens after the wait has ended is closed. */
@@ -62,22 +78,24 @@ public final class SessionKeeper {
                 .setTtlMillis(ttl.toMillis());
         for (int attempt = 0; attempt < MAX_SLOW_OPENS; attempt++) {
             long sentNanos = nowNanos();
-            CompletableFuture<OpenSessionResponse> call = calls.writeWithId(
-                    LockServiceGrpc.getOpenSessionMethod(),
-                    id -> request.setRequestId(id).build(),
-                    OpenSessionResponse::getHeader);
+            CompletableFuture<Opened> call = router.callInCluster(
+                    namespace,
+                    (cluster, calls) -> calls.writeWithId(
+                                    LockServiceGrpc.getOpenSessionMethod(),
+                                    id -> request.setRequestId(id).build(),
+                                    OpenSessionResponse::getHeader)
+                            .thenApply(response -> new Opened(namespace, cluster, response)));
             boolean used = false;
             try {
-                Optional<OpenSessionResponse> response = BlockingCalls.joinUnless(call, cancelled);
+                Optional<Opened> response = BlockingCalls.joinUnless(call, cancelled);
                 // The TTL counts from the sending, so a slow response may leave too little time for the first renewal.
                 if (response.isEmpty() || nowNanos() - sentNanos < ttl.toNanos() / 2) {
                     used = response.isPresent();
-                    return response.map(opened -> keep(namespace, opened, sentNanos));
+                    return response.map(opened -> keep(opened, sentNanos));
                 }
             } finally {
                 if (!used) {
-                    var unused = call.thenCompose(opened ->
-                            closeInRegistry(namespace, opened.getSession().getId()));
+                    var unused = call.thenCompose(Opened::close);
                 }
             }
         }
@@ -88,6 +106,11 @@ public final class SessionKeeper {
     }
 
     CompletableFuture<CloseSessionResponse> closeInRegistry(String namespace, long sessionId) {
+        return router.call(namespace, calls -> closeIn(calls, namespace, sessionId));
+    }
+
+    private static CompletableFuture<CloseSessionResponse> closeIn(
+            RegistryRpcs calls, String namespace, long sessionId) {
         var request = CloseSessionRequest.newBuilder().setNamespace(namespace).setSessionId(sessionId);
         return calls.writeWithId(
                 LockServiceGrpc.getCloseSessionMethod(),
@@ -99,25 +122,27 @@ public final class SessionKeeper {
         return scheduler.nowNanos();
     }
 
-    private RenewedSession keep(String namespace, OpenSessionResponse opened, long sentNanos) {
+    private RenewedSession keep(Opened origin, long sentNanos) {
+        OpenSessionResponse opened = origin.response();
+        LeaseRenewer renewer = origin.cluster().registrations().renewer();
         long id = opened.getSession().getId();
         RenewedSession session = new RenewedSession(
                 id,
                 Duration.ofMillis(opened.getSession().getTtlMillis()),
                 sentNanos,
                 new RenewedSession.Environment(scheduler, renewer, callbacks, closeTimeout),
-                () -> closeInRegistry(namespace, id));
-        sessions.add(session);
+                origin::close);
+        sessions.put(session, origin);
         var unused = session.finished().thenRun(() -> sessions.remove(session));
         session.start(ClusterIdentity.of(opened.getHeader()));
         if (closed) {
-            unused = loseAndClose(session);
+            unused = loseAndClose(session, CLIENT_CLOSED);
         }
         return session;
     }
 
-    private CompletableFuture<Void> loseAndClose(RenewedSession session) {
-        session.lose("the client was closed", false);
+    private CompletableFuture<Void> loseAndClose(RenewedSession session, String cause) {
+        session.lose(cause, false);
         return session.finished().thenCompose(done -> session.closeAsync());
     }
 }

@@ -53,6 +53,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     private final RandomGenerator random;
     private final Set<String> loggedUnreachable = new HashSet<>();
     private volatile boolean started;
+    private volatile boolean stopped;
     private boolean polling;
     private long plan; // id of the scheduled poll; polls with older ids are ignored
     private long plannedNanos;
@@ -71,6 +72,11 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
         this.source = source;
         this.loop = new RecoveringScheduler(scheduler, this::finishPoll);
         this.random = random;
+    }
+
+    /** Stops polling and updating the selector. Thread-safe. */
+    public void stop() {
+        stopped = true;
     }
 
     @Override
@@ -105,7 +111,7 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
         plannedNanos = loop.nowNanos() + delayNanos;
         long mine = ++plan;
         loop.schedule(delayNanos, () -> {
-            if (plan == mine) {
+            if (plan == mine && !stopped) {
                 poll();
             }
         });
@@ -191,6 +197,9 @@ public final class MemberDiscovery implements NodeSelector.HealthListener {
     }
 
     private void updateRing() {
+        if (stopped) {
+            return;
+        }
         List<String> before = selector.ring();
         List<String> ring = known.ring(before, random);
         if (!ring.equals(before)) {

@@ -5,7 +5,6 @@ import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.InstanceEvent;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.WatchQuery;
-import io.serviceregistry.client.internal.call.ClusterIdentity;
 import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.WatchEvent;
 import io.serviceregistry.proto.v1.WatchRequest;
@@ -28,13 +27,8 @@ public final class ClientWatchMapper {
      * Builds a watch request that resumes from a revision. It uses a local read, so a node that has reached the revision needs no quorum:
      * stale data is better than none, and bookmarks report its age.
      */
-    public static WatchRequest resume(WatchQuery query, ClusterIdentity cluster, long revision) {
-        return request(query, ReadOptions.local())
-                .setResume(ResumePoint.newBuilder()
-                        .setClusterId(cluster.clusterId())
-                        .setFoundingId(cluster.foundingId())
-                        .setRevision(revision))
-                .build();
+    public static WatchRequest resume(WatchQuery query, ResumePoint point) {
+        return request(query, ReadOptions.local()).setResume(point).build();
     }
 
     private static WatchRequest.Builder request(WatchQuery query, ReadOptions read) {

@@ -18,6 +18,7 @@ import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.internal.call.ClusterIdentity;
+import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.concurrent.ListenerNotifier;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.concurrent.SerialScheduler;
@@ -68,9 +69,12 @@ public final class LiveServiceView implements WatchObserver {
 
     private record ListenerEntry(ViewListener listener, ListenerNotifier notifier) {}
 
-    /** The dependencies shared by all views of a client. {@code scheduler} must be the scheduler of {@code watches}. */
+    /** The dependencies of a view. {@code scheduler} must be the scheduler of {@code watches}. */
     public record Environment(
-            SerialScheduler scheduler, WatchDependencies watches, ListenerNotifier notifier, InstantSource wallClock) {}
+            SerialScheduler scheduler,
+            HomeRoute<WatchDependencies> watches,
+            ListenerNotifier notifier,
+            InstantSource wallClock) {}
 
     /** Creates a view and loads its cache file, if any. No node is contacted before {@link #start}. */
     public LiveServiceView(ViewQuery query, Environment env) {

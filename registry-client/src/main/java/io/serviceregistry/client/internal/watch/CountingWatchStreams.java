@@ -8,34 +8,41 @@ import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
 import io.serviceregistry.proto.v1.WatchRequest;
 import io.serviceregistry.proto.v1.WatchResponse;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /** A decorator that counts the opened streams, reconnects and resyncs of a client's watches. The counts are readable from any thread. */
 public final class CountingWatchStreams implements WatchStreams {
 
     private final WatchStreams streams;
-    private final LongAdder opened = new LongAdder();
-    private final LongAdder reconnects = new LongAdder();
-    private final LongAdder resyncs = new LongAdder();
+    private final Counters counters;
 
-    public CountingWatchStreams(WatchStreams streams) {
-        this.streams = streams;
+    /** The counts, which the streams to several clusters may share. */
+    public static final class Counters {
+        private final LongAdder opened = new LongAdder();
+        private final LongAdder reconnects = new LongAdder();
+        private final LongAdder resyncs = new LongAdder();
+
+        public ClientStats.Streams snapshot() {
+            return new ClientStats.Streams(opened.sum(), reconnects.sum(), resyncs.sum());
+        }
     }
 
-    public ClientStats.Streams counts() {
-        return new ClientStats.Streams(opened.sum(), reconnects.sum(), resyncs.sum());
+    public CountingWatchStreams(WatchStreams streams, Counters counters) {
+        this.streams = streams;
+        this.counters = counters;
     }
 
     @Override
     public Stream open(String node, WatchRequest request, Reader reader) {
-        opened.increment();
+        counters.opened.increment();
         if (request.hasResume()) {
-            reconnects.increment();
+            counters.reconnects.increment();
         }
         return streams.open(node, request, new Reader() {
             @Override
             public void onWatchResponse(WatchResponse response) {
                 if (response.hasResync()) {
-                    resyncs.increment();
+                    counters.resyncs.increment();
                 }
                 reader.onWatchResponse(response);
             }
@@ -46,7 +53,7 @@ public final class CountingWatchStreams implements WatchStreams {
                 if (GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "Watch")
                                 .reason()
                         == ErrorReason.REVISION_IN_FUTURE) {
-                    resyncs.increment();
+                    counters.resyncs.increment();
                 }
                 reader.onWatchFailure(failure);
             }

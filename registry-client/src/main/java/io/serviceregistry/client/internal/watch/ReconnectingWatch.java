@@ -14,6 +14,7 @@ import io.serviceregistry.client.internal.call.AttemptFailure;
 import io.serviceregistry.client.internal.call.CallRetrySafety;
 import io.serviceregistry.client.internal.call.FederationErrors;
 import io.serviceregistry.client.internal.call.GrpcExceptionMapper;
+import io.serviceregistry.client.internal.call.HomeRoute;
 import io.serviceregistry.client.internal.concurrent.RecoveringScheduler;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.proto.v1.ResponseHeader;
@@ -61,7 +62,8 @@ public final class ReconnectingWatch {
     private final WatchQuery query;
     private final WatchObserver observer;
     private final boolean allowStale;
-    private final WatchDependencies env;
+    private final HomeRoute<WatchDependencies> route;
+    private WatchDependencies env; // of the cluster that serves the namespace
     private final RecoveringScheduler loop;
     private final WatchStateHolder state;
     private final WatchResponseAssembler watched;
@@ -86,15 +88,17 @@ public final class ReconnectingWatch {
 
     /** Creates a watch that does not fall back to stale reads. */
     public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchDependencies env) {
-        this(query, observer, env, false);
+        this(query, observer, () -> env, false);
     }
 
     /** Creates a watch that, if its last argument is true, accepts a stale snapshot when no node can provide the requested freshness. */
-    public ReconnectingWatch(WatchQuery query, WatchObserver observer, WatchDependencies env, boolean allowStale) {
+    public ReconnectingWatch(
+            WatchQuery query, WatchObserver observer, HomeRoute<WatchDependencies> route, boolean allowStale) {
         this.query = query;
         this.allowStale = allowStale;
         this.observer = observer;
-        this.env = env;
+        this.route = route;
+        this.env = route.current();
         this.loop = new RecoveringScheduler(env.scheduler(), this::recover);
         this.state = new WatchStateHolder(observer, env.wallClock());
         this.watched = new WatchResponseAssembler(header -> this.env.nodes().isFromMirror(header));
@@ -141,6 +145,15 @@ public final class ReconnectingWatch {
         loop.execute(this::connect);
     }
 
+    /** Moves the watch to the new home of its namespace, if it has moved. */
+    public void refreshHome() {
+        loop.execute(() -> {
+            if (!state().isFinal() && route.refresh()) {
+                switchCluster(null);
+            }
+        });
+    }
+
     /** Closes the watch. The future completes once it has terminated. */
     public CompletableFuture<Void> close() {
         CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -161,6 +174,16 @@ public final class ReconnectingWatch {
             env.nodes().markFailed(node, loop.nowNanos());
             reconnect(null, 0);
         }
+    }
+
+    /** Continues with a snapshot from the current cluster of the route. */
+    private void switchCluster(@Nullable RegistryException cause) {
+        env = route.current();
+        watched.clearResumePoint();
+        tried.clear();
+        freshnessErrors = 0;
+        olderNode = null;
+        reconnect(cause, 0);
     }
 
     private void connect() {
@@ -188,8 +211,7 @@ public final class ReconnectingWatch {
         resumed = watched.canResume()
                 && (!query.cluster().isFailover() || watched.cluster().foundingId() != 0);
         if (resumed) {
-            request = ClientWatchMapper.resume(
-                    query, watched.cluster(), watched.current().revision());
+            request = ClientWatchMapper.resume(query, watched.resumePoint());
         } else {
             credentialsAtSnapshot = env.credentialChanges().getAsLong();
             ReadOptions read = read();
@@ -294,6 +316,7 @@ public final class ReconnectingWatch {
             tried.clear();
             tried.add(node);
             env.nodes().markHealthy(node);
+            route.onAccepted();
             state.transitionTo(new WatchState.Following(node));
         }
     }
@@ -324,6 +347,10 @@ public final class ReconnectingWatch {
     private void handleFailure(AttemptFailure failure) {
         RegistryException error = GrpcExceptionMapper.toException(failure, CallRetrySafety.READ, "Watch at " + node);
         log.debug("A watch stream failed: {}", error.getMessage());
+        if (error.reason() == ErrorReason.WRONG_CLUSTER) {
+            switchCluster(route.follow(error).orElse(null));
+            return;
+        }
         if (error.reason() == ErrorReason.INVALID_FIELD) {
             terminate(new WatchState.Rejected(error));
             return;

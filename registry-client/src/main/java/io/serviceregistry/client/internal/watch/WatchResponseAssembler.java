@@ -11,6 +11,7 @@ import io.serviceregistry.client.internal.model.ClientInstanceMapper;
 import io.serviceregistry.client.internal.model.ClientResponseMapper;
 import io.serviceregistry.client.internal.model.ClientWatchMapper;
 import io.serviceregistry.proto.v1.ResponseHeader;
+import io.serviceregistry.proto.v1.ResumePoint;
 import io.serviceregistry.proto.v1.ResyncReason;
 import io.serviceregistry.proto.v1.WatchChanges;
 import io.serviceregistry.proto.v1.WatchResponse;
@@ -36,6 +37,7 @@ final class WatchResponseAssembler {
     private final Map<InstanceKey, Instance> partialSnapshot = new HashMap<>();
     private final List<InstanceEvent> partialEvents = new ArrayList<>();
     private final Predicate<ResponseHeader> isMirror;
+    private long resumeTag;
     private boolean mirror; // the instances come from the mirror of a remote cluster
 
     WatchResponseAssembler(Predicate<ResponseHeader> isMirror) {
@@ -55,6 +57,16 @@ final class WatchResponseAssembler {
     /** Returns true if a new stream can resume from the current revision. */
     boolean canResume() {
         return !cluster.clusterId().isEmpty();
+    }
+
+    /** Returns the position from which a new stream continues. */
+    ResumePoint resumePoint() {
+        return ResumePoint.newBuilder()
+                .setClusterId(cluster.clusterId())
+                .setFoundingId(cluster.foundingId())
+                .setRevision(current.revision())
+                .setResumeTag(resumeTag)
+                .build();
     }
 
     /** Makes the next stream start with a snapshot. The current instances stay visible until that snapshot is complete. */
@@ -82,6 +94,7 @@ final class WatchResponseAssembler {
             case SYNCED -> synced(response.getSynced());
             case CHANGES -> changed(response.getChanges());
             case BOOKMARK -> {
+                resumeTag = response.getBookmark().getHeader().getResumeTag();
                 current = new WatchedInstances(
                         Math.max(current.revision(), response.getBookmark().getRevision()),
                         instances,
@@ -105,7 +118,10 @@ final class WatchResponseAssembler {
         cluster = ClusterIdentity.of(synced.getHeader());
         boolean wasMirror = mirror;
         mirror = isMirror.test(synced.getHeader());
-        boolean authoritative = failedOver || mirror || wasMirror;
+        // A node also reports a failover if it does not recognize a resume point, as after the local cluster was wiped.
+        boolean authoritative =
+                mirror || wasMirror || (failedOver && !current.cluster().equals(previous.cluster()));
+        resumeTag = synced.getHeader().getResumeTag();
         discardPartial();
         return new WatchUpdate.Synced(
                 previous, current, cluster, ClientWatchMapper.emptyReasons(synced), authoritative);

@@ -357,7 +357,7 @@ class LiveServiceViewTest {
         LiveServiceView view = new LiveServiceView(
                 query,
                 new LiveServiceView.Environment(
-                        scheduler, watches, new ListenerNotifier(Runnable::run, Runnable::run), () -> wallClock));
+                        scheduler, () -> watches, new ListenerNotifier(Runnable::run, Runnable::run), () -> wallClock));
         view.addListener(
                 new ViewListener() {
                     @Override

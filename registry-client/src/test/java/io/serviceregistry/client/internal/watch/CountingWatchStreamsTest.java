@@ -31,7 +31,8 @@ class CountingWatchStreamsTest {
 
     private final ManualScheduler scheduler = new ManualScheduler();
     private final FakeWatchStreams nodes = new FakeWatchStreams();
-    private final CountingWatchStreams counted = new CountingWatchStreams(nodes);
+    private final CountingWatchStreams.Counters counters = new CountingWatchStreams.Counters();
+    private final CountingWatchStreams counted = new CountingWatchStreams(nodes, counters);
     private final ReconnectingWatch watch = new ReconnectingWatch(
             WatchQuery.of("payments"),
             new WatchListenerAdapter(new WatchListener() {}, new ListenerNotifier(Runnable::run, Runnable::run)),
@@ -55,14 +56,14 @@ class CountingWatchStreamsTest {
     @Test
     void retryBeforeTheFirstSnapshotIsNotAReconnect() {
         failStream("NOT_READY");
-        assertThat(counted.counts()).isEqualTo(new Streams(2, 0, 0));
+        assertThat(counters.snapshot()).isEqualTo(new Streams(2, 0, 0));
     }
 
     @Test
     void resumedStreamIsAReconnect() {
         sendSnapshot(7);
         failStream("STOPPING");
-        assertThat(counted.counts()).isEqualTo(new Streams(2, 1, 0));
+        assertThat(counters.snapshot()).isEqualTo(new Streams(2, 1, 0));
     }
 
     @Test
@@ -71,7 +72,7 @@ class CountingWatchStreamsTest {
         nodes.last().send(resync());
         sendSnapshot(9);
         assertThat(watch.current().revision()).isEqualTo(9);
-        assertThat(counted.counts()).isEqualTo(new Streams(1, 0, 1));
+        assertThat(counters.snapshot()).isEqualTo(new Streams(1, 0, 1));
     }
 
     @Test
@@ -82,7 +83,7 @@ class CountingWatchStreamsTest {
         assertThat(nodes.last().request().hasResume()).isFalse();
         sendSnapshot(3);
         assertThat(watch.current().revision()).isEqualTo(3);
-        assertThat(counted.counts()).isEqualTo(new Streams(3, 1, 1));
+        assertThat(counters.snapshot()).isEqualTo(new Streams(3, 1, 1));
     }
 
     private void sendSnapshot(long revision) {

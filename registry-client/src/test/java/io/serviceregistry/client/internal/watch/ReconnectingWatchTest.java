@@ -318,17 +318,21 @@ class ReconnectingWatchTest {
         return new ReconnectingWatch(
                 WatchQuery.of("payments").withFilter(InstanceFilter.ALL),
                 new WatchListenerAdapter(listener, new ListenerNotifier(Runnable::run, Runnable::run)),
-                new WatchDependencies(
-                        scheduler,
-                        streams,
-                        selector,
-                        new Backoff(
-                                new Backoff.Bounds(Duration.ofMillis(200), MAX_BACKOFF),
-                                new SplittableRandom(ClientTestSeeds.seed())),
-                        InstantSource.system(),
-                        ended::add,
-                        () -> 0),
+                this::dependencies,
                 allowStale);
+    }
+
+    private WatchDependencies dependencies() {
+        return new WatchDependencies(
+                scheduler,
+                streams,
+                selector,
+                new Backoff(
+                        new Backoff.Bounds(Duration.ofMillis(200), MAX_BACKOFF),
+                        new SplittableRandom(ClientTestSeeds.seed())),
+                InstantSource.system(),
+                ended::add,
+                () -> 0);
     }
 
     private void sendSnapshot(long revision, String... ids) {

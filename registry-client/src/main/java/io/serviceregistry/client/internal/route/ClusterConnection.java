@@ -1,0 +1,202 @@
+package io.serviceregistry.client.internal.route;
+
+import io.serviceregistry.client.internal.backup.BackupDownloader;
+import io.serviceregistry.client.internal.call.Backoff;
+import io.serviceregistry.client.internal.call.CallExecutor;
+import io.serviceregistry.client.internal.call.NodeSelector;
+import io.serviceregistry.client.internal.call.RegistryRpcs;
+import io.serviceregistry.client.internal.call.RegistryTimeTracker;
+import io.serviceregistry.client.internal.call.RequestIdAllocator;
+import io.serviceregistry.client.internal.channel.BearerToken;
+import io.serviceregistry.client.internal.channel.GrpcClusterMemberLister;
+import io.serviceregistry.client.internal.channel.GrpcRenewalStreams;
+import io.serviceregistry.client.internal.channel.GrpcWatchStreams;
+import io.serviceregistry.client.internal.channel.NodeChannelPool;
+import io.serviceregistry.client.internal.concurrent.SerialScheduler;
+import io.serviceregistry.client.internal.lease.LeaseRenewer;
+import io.serviceregistry.client.internal.lease.RegistrationDependencies;
+import io.serviceregistry.client.internal.member.MemberDiscovery;
+import io.serviceregistry.client.internal.tls.ClientTlsContexts;
+import io.serviceregistry.client.internal.watch.CountingWatchStreams;
+import io.serviceregistry.client.internal.watch.SharedWatchStreams;
+import io.serviceregistry.client.internal.watch.WatchDependencies;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's channels to one cluster, with all state that is meaningless in another: node health, the leader, the registry time, request
+ * ids, leases and watch streams. Starts no thread. Thread-safe.
+ */
+public final class ClusterConnection implements AutoCloseable {
+
+    /** The backoff of work that is retried indefinitely. */
+    public static final Backoff.Bounds BACKGROUND_BACKOFF =
+            new Backoff.Bounds(Duration.ofMillis(200), Duration.ofSeconds(5));
+
+    /** Looks {@link ThreadLocalRandom} up on each use, because it must not be shared between threads. */
+    public static final RandomGenerator RANDOM =
+            () -> ThreadLocalRandom.current().nextLong();
+
+    private static final Backoff.Bounds CALL_BACKOFF = new Backoff.Bounds(Duration.ofMillis(50), Duration.ofSeconds(1));
+
+    private final ClientResources shared;
+    private final String name;
+    private final @Nullable ClientTlsContexts tls;
+    private final RequestIdAllocator requestIds =
+            new RequestIdAllocator(UUID.randomUUID().toString());
+    private final NodeChannelPool channels;
+    private final NodeSelector selector;
+    private final CallExecutor caller;
+    private final RegistryRpcs calls;
+    private final RegistrationDependencies registrations;
+    private final WatchDependencies watches;
+    private List<String> seeds; // guarded by this
+    private @Nullable MemberDiscovery discovery; // guarded by this
+
+    ClusterConnection(
+            ClientResources shared,
+            String name,
+            List<String> seeds,
+            @Nullable ClientTlsContexts tls,
+            @Nullable BearerToken token) {
+        this.shared = shared;
+        this.name = name;
+        this.seeds = seeds;
+        this.tls = tls;
+        SerialScheduler scheduler = shared.scheduler();
+        Executor callbacks = shared.notifier().completions();
+        channels = new NodeChannelPool(seeds, callbacks, tls, token);
+        selector = new NodeSelector(seeds, new Random());
+        RegistryTimeTracker registryTime = new RegistryTimeTracker();
+        caller = new CallExecutor(
+                channels,
+                selector,
+                scheduler,
+                callbacks,
+                new Backoff(CALL_BACKOFF, RANDOM),
+                registryTime,
+                shared.calls(),
+                shared.observers());
+        calls = new RegistryRpcs(
+                caller,
+                requestIds,
+                shared.config().callDeadline(),
+                shared.config().attemptTimeout());
+        GrpcRenewalStreams streams = new GrpcRenewalStreams(channels, scheduler, (node, header) -> {
+            selector.observeHeader(node, header);
+            selector.prefer(node);
+            registryTime.observe(header, true, scheduler.nowNanos());
+        });
+        LeaseRenewer renewer = new LeaseRenewer(scheduler, streams, selector::ring, RANDOM, shared.leases());
+        streams.deliverTo(renewer);
+        Backoff backoff = new Backoff(BACKGROUND_BACKOFF, RANDOM);
+        InstantSource wallClock = InstantSource.system();
+        registrations = new RegistrationDependencies(scheduler, calls, renewer, backoff, wallClock, shared.notifier());
+        var watchStreams = new CountingWatchStreams(
+                new SharedWatchStreams(new GrpcWatchStreams(channels, shared.watcher())), shared.streams());
+        watches = new WatchDependencies(
+                shared.watcher(),
+                watchStreams,
+                selector,
+                backoff,
+                wallClock,
+                shared.onWatchTerminated(),
+                channels::credentialChanges);
+        discoverMembers();
+    }
+
+    public RegistryRpcs calls() {
+        return calls;
+    }
+
+    public RegistrationDependencies registrations() {
+        return registrations;
+    }
+
+    public WatchDependencies watches() {
+        return watches;
+    }
+
+    public BackupDownloader newBackupDownloader() {
+        return new BackupDownloader(
+                channels,
+                selector,
+                shared.scheduler()::nowNanos,
+                shared.config().callDeadline());
+    }
+
+    public String clientId() {
+        return requestIds.clientId();
+    }
+
+    public Optional<String> leader() {
+        return selector.leader();
+    }
+
+    /** Fails all calls and closes the channels. Waits up to about one second. */
+    @Override
+    public void close() {
+        stopDiscovery();
+        caller.close();
+        channels.close();
+    }
+
+    /** Returns the cluster's name, if it is known, and its addresses. */
+    @Override
+    public synchronized String toString() {
+        return name.isEmpty() ? seeds.toString() : name + ' ' + seeds;
+    }
+
+    void failCalls() {
+        caller.close();
+    }
+
+    boolean usesTls() {
+        return tls != null;
+    }
+
+    boolean hasAnyOf(List<String> addresses) {
+        return !Collections.disjoint(selector.ring(), addresses);
+    }
+
+    /** Replaces the seed nodes. If the new ones belong to another cluster, leases and watches recover as if this one had been rebuilt. */
+    synchronized void updateSeeds(List<String> addresses) {
+        if (!Set.copyOf(addresses).equals(Set.copyOf(seeds))) {
+            seeds = addresses;
+            stopDiscovery();
+            selector.reset(addresses);
+            discoverMembers();
+        }
+    }
+
+    void onTlsReloaded(ClientTlsContexts reloaded) {
+        if (reloaded.equals(tls)) {
+            channels.certificateChanged();
+        }
+    }
+
+    private synchronized void discoverMembers() {
+        if (shared.config().learnMembers()) {
+            var members = new GrpcClusterMemberLister(
+                    calls, channels, shared.notifier().completions());
+            discovery = new MemberDiscovery(seeds, selector, members, shared.scheduler(), RANDOM);
+            selector.setListener(discovery);
+        }
+    }
+
+    private synchronized void stopDiscovery() {
+        if (discovery != null) {
+            discovery.stop();
+        }
+    }
+}
