@@ -9,16 +9,19 @@ import io.serviceregistry.client.ChangeReason;
 import io.serviceregistry.client.EmptyReason;
 import io.serviceregistry.client.Instance;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.client.RegistryException;
 import io.serviceregistry.client.ServiceSnapshot;
 import io.serviceregistry.client.ServiceView;
 import io.serviceregistry.client.ViewChange;
 import io.serviceregistry.client.ViewListener;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.balance.Selection;
+import io.serviceregistry.client.internal.watch.WatchStateHolder;
 import io.serviceregistry.internal.LastKnownHostResolver.HostLookup;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -241,6 +244,10 @@ final class RegistryNameResolver extends NameResolver implements ViewListener {
         }
         if (state.refusal().isPresent()) {
             return "the registry denied access: " + state.refusal().get().getMessage();
+        }
+        Optional<RegistryException> blocking = WatchStateHolder.findBlockingError(state);
+        if (blocking.isPresent()) {
+            return "failed to resolve " + name() + ": " + blocking.get().getMessage();
         }
         if (known.source() == ServiceSnapshot.Source.NONE) {
             return "the registry has not been reached, and no instances are cached for " + name();

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * addresses change as soon as the instances do, and are retained while the registry is unreachable. While there is no address, calls fail
  * with UNAVAILABLE and the reason, and wait-for-ready calls wait.
  *
+ * <p>The suffix {@code ?cluster=west} selects a remote cluster. {@code ?failover} or {@code ?failover&min-healthy=3} requests
+ * {@linkplain io.serviceregistry.client.ClusterChoice#failover failover}.
+ *
  * <p>If the last instance is deregistered or an operator takes all instances out of service, the channel disconnects from them immediately.
  *
  * <p>The provider does not own the client. After the client is closed, channels keep their last addresses until they go idle, and then

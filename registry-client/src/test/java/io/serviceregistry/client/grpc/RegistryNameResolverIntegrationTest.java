@@ -377,12 +377,15 @@ class RegistryNameResolverIntegrationTest {
                 "registry:///a//",
                 "registry://host:7400/payment",
                 "registry:///payment?zone=a",
+                "registry:///payment?cluster=west&failover",
+                "registry:///payment?failover&min-healthy=0",
                 "registry:///payment#x"
             })
     void rejectsMalformedTargets(String target) {
         assertThatThrownBy(() -> RegistryTarget.parse(URI.create(target)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("target: " + target + " (expected: registry:///service or registry:///namespace/service)");
+                .hasMessage("target: " + target + " (expected: registry:///service or registry:///namespace/service,"
+                        + " optionally followed by ?cluster=NAME, ?failover or ?failover&min-healthy=N)");
     }
 
     private static GrantedLease register(String service, String id, String uri) {

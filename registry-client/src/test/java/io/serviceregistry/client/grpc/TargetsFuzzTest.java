@@ -2,6 +2,7 @@ package io.serviceregistry.client.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.serviceregistry.client.ClusterChoice;
 import io.serviceregistry.node.testkit.ParserFuzzer;
 import io.serviceregistry.node.testkit.ParserFuzzer.NeverThrown;
 import java.net.URI;
@@ -32,5 +33,17 @@ class TargetsFuzzTest {
                     assertThat(uri.host()).isNotEmpty();
                     assertThat(uri.port()).isBetween(1, 65_535);
                 }));
+    }
+
+    @Test
+    void targetsWithAChoiceOfCluster() {
+        assertThat(RegistryTarget.parse(URI.create("registry:///a?cluster=west"))
+                        .query()
+                        .cluster())
+                .isEqualTo(ClusterChoice.named("west"));
+        String good = "registry:///shop/a?failover&min-healthy=3";
+        assertThat(RegistryTarget.parse(URI.create(good)).query().cluster()).isEqualTo(ClusterChoice.failover(3));
+        ParserFuzzer.text(
+                getClass(), good, IllegalArgumentException.class, text -> RegistryTarget.parse(URI.create(text)));
     }
 }
