@@ -17,8 +17,11 @@ import org.springframework.cloud.client.ServiceInstance;
 record DiscoveredInstance(String serviceId, String instanceId, EndpointUri address, Map<String, String> metadata)
         implements ServiceInstance {
 
+    /** The metadata key of the cluster in which the instance is registered. It replaces an entry of the instance itself. */
+    private static final String CLUSTER = "serviceregistry.cluster";
+
     /** Adapts an instance at its first HTTP endpoint, or else its first endpoint, ignoring "management". Returns empty if it has none. */
-    static Optional<ServiceInstance> of(Instance instance) {
+    static Optional<ServiceInstance> of(Instance instance, String cluster) {
         List<EndpointUri> addresses = instance.spec().endpoints().stream()
                 .filter(endpoint -> !endpoint.name().equals("management"))
                 .map(Endpoint::uri)
@@ -29,11 +32,14 @@ record DiscoveredInstance(String serviceId, String instanceId, EndpointUri addre
                 .findFirst()
                 .or(() -> addresses.stream().findFirst())
                 .map(address -> new DiscoveredInstance(
-                        instance.key().service(), instance.key().instanceId(), address, metadata(instance)));
+                        instance.key().service(), instance.key().instanceId(), address, metadata(instance, cluster)));
     }
 
-    private static Map<String, String> metadata(Instance instance) {
+    private static Map<String, String> metadata(Instance instance, String cluster) {
         Map<String, String> metadata = new LinkedHashMap<>(instance.spec().metadata());
+        if (!cluster.isEmpty()) {
+            metadata.put(CLUSTER, cluster);
+        }
         metadata.putIfAbsent("weight", String.valueOf(instance.spec().weight()));
         if (!instance.spec().zone().isEmpty()) {
             metadata.putIfAbsent("zone", instance.spec().zone());

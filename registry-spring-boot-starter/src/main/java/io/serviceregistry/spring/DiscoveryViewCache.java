@@ -1,5 +1,6 @@
 package io.serviceregistry.spring;
 
+import io.serviceregistry.client.FeatureLevelTooLowException;
 import io.serviceregistry.client.ReadOptions;
 import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.ServiceSnapshot;
@@ -10,12 +11,15 @@ import io.serviceregistry.client.UnavailableException;
 import io.serviceregistry.client.ViewQuery;
 import io.serviceregistry.client.WatchState;
 import io.serviceregistry.client.balance.PanicRule;
+import io.serviceregistry.client.federation.MirrorStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +41,7 @@ final class DiscoveryViewCache {
     private final RegistryClient client;
     private final String namespace;
     private final @Nullable Path cacheDirectory;
+    private final ServiceClusterChoices clusters;
     private final Duration firstLookupTimeout;
     private final Map<String, CachedView> byName = new LinkedHashMap<>(16, 0.75f, true); // guarded by itself
     private volatile List<String> names = List.of();
@@ -49,6 +54,7 @@ final class DiscoveryViewCache {
         this.namespace = properties.namespace();
         this.cacheDirectory = properties.discovery().cacheDirectory();
         this.firstLookupTimeout = firstLookupTimeout;
+        this.clusters = ServiceClusterChoices.from(properties.discovery());
     }
 
     String namespace() {
@@ -61,17 +67,43 @@ final class DiscoveryViewCache {
         return cached.ready().thenApply(unused -> currentInstances(cached.view()));
     }
 
-    /** Returns the names of all services in the namespace, or the last known names if the registry is unreachable. */
+    /**
+     * Returns the names of all services in the namespace, or the last known names if the registry is unreachable. With failover, they
+     * include the services of remote clusters, so that a gateway keeps its route to a service without local instances.
+     */
     List<String> names() {
         try {
-            ServicesQuery query = ServicesQuery.of(namespace).withRead(ReadOptions.local());
-            names = client.allServices(query).map(ServiceSummary::service).toList();
+            SortedSet<String> all = new TreeSet<>(namesIn(clusters.general().name()));
+            if (clusters.general().isFailover()) {
+                all.addAll(mirroredNames());
+            }
+            clusters.remoteServices().forEach(all::add);
+            names = List.copyOf(all);
         } catch (UnavailableException e) {
             if (names.isEmpty()) {
                 throw e;
             }
         }
         return names;
+    }
+
+    private List<String> namesIn(String cluster) {
+        ServicesQuery query =
+                ServicesQuery.of(namespace).withRead(ReadOptions.local()).inCluster(cluster);
+        return client.allServices(query).map(ServiceSummary::service).toList();
+    }
+
+    private List<String> mirroredNames() {
+        try {
+            return client.listRemotes().remotes().stream()
+                    .filter(remote -> remote.mirrors().stream()
+                            .anyMatch(mirror -> mirror.namespace().equals(namespace)
+                                    && mirror.state() != MirrorStatus.State.SYNCING))
+                    .flatMap(remote -> namesIn(remote.link().name()).stream())
+                    .toList();
+        } catch (FeatureLevelTooLowException e) {
+            return List.of(); // a cluster of an earlier release has no remotes
+        }
     }
 
     private CachedView viewOf(String service) {
@@ -87,7 +119,8 @@ final class DiscoveryViewCache {
     }
 
     private CachedView openView(String service) {
-        ServiceView view = client.view(new ViewQuery(namespace, service, "", cacheDirectory, List.of()));
+        ServiceView view =
+                client.view(new ViewQuery(namespace, service, "", cacheDirectory, List.of(), clusters.of(service)));
         CompletableFuture<?> ready = view.synced()
                 .handle((snapshot, failure) -> view) // each lookup reports the failure
                 .completeOnTimeout(view, firstLookupTimeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -106,7 +139,7 @@ final class DiscoveryViewCache {
     /** Returns the instances that the client's own balancer would call. Spring's load balancers are unaware of self-preservation. */
     static List<ServiceInstance> callableInstances(ServiceSnapshot snapshot) {
         return PanicRule.never().select(snapshot.healthy()).instances().stream()
-                .flatMap(instance -> DiscoveredInstance.of(instance).stream())
+                .flatMap(instance -> DiscoveredInstance.of(instance, snapshot.cluster()).stream())
                 .toList();
     }
 
@@ -119,7 +152,8 @@ final class DiscoveryViewCache {
             return String.valueOf(state.refusal().get().getMessage());
         }
         return state instanceof WatchState.Connecting connecting && connecting.cause() != null
-                ? "no response from the registry yet: " + connecting.cause().getMessage()
+                ? (connecting.cause() instanceof UnavailableException ? "no response from the registry yet: " : "")
+                        + connecting.cause().getMessage()
                 : "no response from the registry yet";
     }
 }

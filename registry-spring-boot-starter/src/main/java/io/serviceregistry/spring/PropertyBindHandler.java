@@ -20,7 +20,8 @@ final class PropertyBindHandler extends AbstractBindHandler {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyBindHandler.class);
 
     private static final String NORMALIZED =
-            "serviceregistry\\.(namespace|(instance|registration|discovery|election)\\.(?!metadata$)[a-z-]+)";
+            "serviceregistry\\.(namespace|(instance|registration|discovery|election)\\.(?!metadata$)[a-z-]+"
+                    + "|discovery\\.services.+\\.(cluster|failover|min-healthy))";
 
     /**
      * The thresholds from which a duration without a unit is read as milliseconds instead of seconds. Earlier releases always read

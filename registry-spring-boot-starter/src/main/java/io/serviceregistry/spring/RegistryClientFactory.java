@@ -2,9 +2,14 @@ package io.serviceregistry.spring;
 
 import io.serviceregistry.client.ClientTls;
 import io.serviceregistry.client.RegistryClient;
+import io.serviceregistry.spring.ServiceRegistryProperties.CredentialProperties;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
@@ -14,53 +19,84 @@ final class RegistryClientFactory {
 
     static RegistryClient create(ServiceRegistryProperties properties) {
         RegistryClient.Builder client = RegistryClient.builder().addresses(properties.addresses());
-        findTls(properties).ifPresent(client::tls);
-        String token = Objects.requireNonNullElse(properties.token(), "");
-        Path tokenFile = properties.tokenFile();
-        if (tokenFile != null && !token.isBlank()) {
-            throw invalidProperty("token-file", tokenFile, "serviceregistry.token is set too (expected: one of them)");
-        }
+        var general = new Credentials(
+                "serviceregistry.",
+                new CredentialProperties(
+                        properties.ca(),
+                        properties.cert(),
+                        properties.key(),
+                        properties.token(),
+                        properties.tokenFile()));
+        general.findTls().ifPresent(client::tls);
+        general.applyToken(client::token, client::tokenFile);
+        Map<String, Credentials> byCluster = new HashMap<>();
+        properties.clusters().forEach((cluster, values) -> {
+            Credentials credentials = new Credentials("serviceregistry.clusters." + cluster + '.', values);
+            credentials.findTls().ifPresent(tls -> client.clusterTls(cluster, tls));
+            credentials.applyToken(
+                    token -> client.clusterToken(cluster, token), file -> client.clusterTokenFile(cluster, file));
+            byCluster.put("cluster " + cluster, credentials);
+        });
         try {
-            if (tokenFile != null) {
-                client.tokenFile(tokenFile);
-            } else if (!token.isBlank()) {
-                client.token(() -> token);
-            }
             return client.build();
         } catch (IllegalArgumentException e) {
-            throw toPropertyError(properties, String.valueOf(e.getMessage()));
+            // The prefixes of the builder's message identify the responsible property.
+            String message = String.valueOf(e.getMessage());
+            String[] parts = message.split(": ", 2);
+            Credentials ofCluster = byCluster.get(parts[0]);
+            throw (ofCluster == null ? general.findTlsError(message) : ofCluster.findTlsError(parts[1]))
+                    .orElseGet(() -> new InvalidConfigurationPropertyValueException(
+                            "serviceregistry.addresses", properties.addresses(), message));
         }
     }
 
-    private static Optional<ClientTls> findTls(ServiceRegistryProperties properties) {
-        Path cert = properties.cert();
-        if (cert == null && properties.key() != null) {
-            throw invalidProperty("key", properties.key(), "requires serviceregistry.cert");
-        }
-        if (cert != null && properties.ca() == null) {
-            throw invalidProperty("cert", cert, "requires TLS: set serviceregistry.ca");
-        }
-        return Optional.ofNullable(properties.ca())
-                .map(ClientTls::trusting)
-                .map(tls -> cert == null
-                        ? tls
-                        : tls.withCertificate(cert, Objects.requireNonNullElse(properties.key(), cert)));
-    }
+    /** The credentials whose properties start with {@code prefix}. */
+    private record Credentials(String prefix, CredentialProperties values) {
 
-    /** Maps an error of the client builder to the responsible property, based on the prefix of its message. */
-    private static RuntimeException toPropertyError(ServiceRegistryProperties properties, String message) {
-        return switch (message.split(":", 2)[0]) {
-            case "TLS roots" -> invalidProperty("ca", properties.ca(), message);
-            case "TLS certificate" -> invalidProperty("cert", properties.cert(), message);
-            case "TLS key" -> invalidProperty("key", properties.key(), message);
-            // Avoid InvalidConfigurationPropertyValueException: Spring Boot prints the value, which may be the token
-            // itself.
-            case "token file" -> new IllegalArgumentException("serviceregistry.token-file is invalid; " + message);
-            default -> invalidProperty("addresses", properties.addresses(), message);
-        };
-    }
+        Optional<ClientTls> findTls() {
+            Path cert = values.cert();
+            if (cert == null && values.key() != null) {
+                throw invalid("key", values.key(), "requires " + prefix + "cert");
+            }
+            if (cert != null && values.ca() == null) {
+                throw invalid("cert", cert, "requires TLS: set " + prefix + "ca");
+            }
+            return Optional.ofNullable(values.ca())
+                    .map(ClientTls::trusting)
+                    .map(tls -> cert == null
+                            ? tls
+                            : tls.withCertificate(cert, Objects.requireNonNullElse(values.key(), cert)));
+        }
 
-    private static RuntimeException invalidProperty(String property, @Nullable Object value, String why) {
-        return new InvalidConfigurationPropertyValueException("serviceregistry." + property, value, why);
+        void applyToken(Consumer<Supplier<String>> setToken, Consumer<Path> setTokenFile) {
+            String token = Objects.requireNonNullElse(values.token(), "");
+            Path tokenFile = values.tokenFile();
+            if (tokenFile != null && !token.isBlank()) {
+                throw invalid("token-file", tokenFile, prefix + "token is set too (expected: one of them)");
+            }
+            try {
+                if (tokenFile != null) {
+                    setTokenFile.accept(tokenFile);
+                } else if (!token.isBlank()) {
+                    setToken.accept(() -> token);
+                }
+            } catch (IllegalArgumentException e) {
+                // Spring Boot prints the value of an invalid property, which may be the token itself.
+                throw new IllegalArgumentException(prefix + "token-file is invalid; " + e.getMessage());
+            }
+        }
+
+        Optional<RuntimeException> findTlsError(String message) {
+            return switch (message.split(":", 2)[0]) {
+                case "TLS roots" -> Optional.of(invalid("ca", values.ca(), message));
+                case "TLS certificate" -> Optional.of(invalid("cert", values.cert(), message));
+                case "TLS key" -> Optional.of(invalid("key", values.key(), message));
+                default -> Optional.empty();
+            };
+        }
+
+        private RuntimeException invalid(String property, @Nullable Object value, String why) {
+            return new InvalidConfigurationPropertyValueException(prefix + property, value, why);
+        }
     }
 }

@@ -26,6 +26,7 @@ import org.springframework.boot.convert.DurationUnit;
  * @param registration Settings for registering the application.
  * @param instance Description of this instance, as other services discover it.
  * @param discovery Settings for discovering other services.
+ * @param clusters Credentials for the home clusters of namespaces, by cluster name. By default, those of this cluster are used.
  */
 @ConfigurationProperties("serviceregistry")
 record ServiceRegistryProperties(
@@ -43,7 +44,8 @@ record ServiceRegistryProperties(
         @DefaultValue("default") String namespace,
         @DefaultValue RegistrationProperties registration,
         @DefaultValue InstanceProperties instance,
-        @DefaultValue DiscoveryProperties discovery) {
+        @DefaultValue DiscoveryProperties discovery,
+        @DefaultValue Map<String, CredentialProperties> clusters) {
     /** Returns a description that omits the secret token. */
     @Override
     public String toString() {
@@ -118,11 +120,55 @@ record ServiceRegistryProperties(
      *     the registry is unreachable. If not set, nothing is cached on disk.
      * @param heartbeatInterval Interval between Spring Cloud heartbeat events, which make gateways check for new services. Set to 0 to
      *     disable them.
+     * @param cluster Remote cluster in which to discover services. If not set, the local cluster is used.
+     * @param failover Whether to use the instances of a remote cluster while a service has too few healthy local ones. Do not set it
+     *     together with 'serviceregistry.discovery.cluster'.
+     * @param minHealthy Number of healthy instances that a cluster needs in order to be chosen by failover (1 to 100000).
+     * @param services Choice of cluster for individual services, by service name.
      */
     record DiscoveryProperties(
             @DefaultValue("true") boolean enabled,
             @Nullable Path cacheDirectory,
 
             @DefaultValue("10s") @DurationUnit(ChronoUnit.SECONDS)
-            Duration heartbeatInterval) {}
+            Duration heartbeatInterval,
+
+            @Nullable String cluster,
+            @DefaultValue("false") boolean failover,
+            @DefaultValue("1") int minHealthy,
+            @DefaultValue Map<String, ServiceProperties> services) {}
+
+    /**
+     * The {@code serviceregistry.discovery.services.NAME} properties. Setting 'cluster' or 'failover' replaces both general settings.
+     *
+     * @param cluster Remote cluster in which to discover this service.
+     * @param failover Whether to use the instances of a remote cluster while this service has too few healthy local ones.
+     * @param minHealthy Number of healthy instances that a cluster needs in order to be chosen by failover (1 to 100000).
+     */
+    record ServiceProperties(
+            @Nullable String cluster,
+            @Nullable Boolean failover,
+            @Nullable Integer minHealthy) {}
+
+    /**
+     * The TLS settings and the token for one cluster, such as the {@code serviceregistry.clusters.NAME} properties.
+     *
+     * @param ca PEM file with the CA certificates that verify the nodes of the cluster.
+     * @param cert PEM file with the client certificate for mutual TLS. Requires 'ca'.
+     * @param key PEM file with the private key of the client certificate. Defaults to the file in 'cert'.
+     * @param token Registry token or JWT to authenticate with.
+     * @param tokenFile File that contains the token, as an alternative to 'token'.
+     */
+    record CredentialProperties(
+            @Nullable Path ca,
+            @Nullable Path cert,
+            @Nullable Path key,
+            @Nullable String token,
+            @Nullable Path tokenFile) {
+        /** Returns a description that omits the secret token. */
+        @Override
+        public String toString() {
+            return "credentials trusting " + ca;
+        }
+    }
 }

@@ -6,6 +6,7 @@ import io.serviceregistry.client.RegistryClient;
 import io.serviceregistry.client.metrics.RegistryClientMetrics;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -222,5 +223,18 @@ class AutoConfigurationTest {
                         .rootCause()
                         .hasMessageContaining("serviceregistry.addresses")
                         .hasMessageContaining("http://registry-2 (expected: host:port)"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "discovery.cluster=west, discovery.failover=true, serviceregistry.discovery.failover is set too",
+        "discovery.failover=true, discovery.services.orders.min-healthy=0, serviceregistry.discovery.services.orders.min-healthy",
+        "clusters.west.token=secret, clusters.west.ca=/missing/ca.pem, serviceregistry.clusters.west.ca",
+        "clusters.west.token=, clusters.west.token-file=/missing/token, serviceregistry.clusters.west.token-file"
+    })
+    void reportsInvalidClusterSettingsByProperty(String first, String second, String message) {
+        application
+                .withPropertyValues("serviceregistry." + first, "serviceregistry." + second)
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(message));
     }
 }
