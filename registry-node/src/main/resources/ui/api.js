@@ -43,6 +43,11 @@ export function instancePath({namespace, service, instance_id: id}) {
   return `${servicePath(namespace, service)}/instances/${segment(id)}`;
 }
 
+/** Returns the path of the services of a mirror, or of the instances of one of them. */
+export function mirrorPath(cluster, namespace, service) {
+  return `/v1/clusters/${segment(cluster)}/namespaces/${segment(namespace)}/services${service ? `/${segment(service)}/instances` : ''}`;
+}
+
 /** Returns the path of the status override of an instance, a service or a zone. */
 export function overridePath({instance, service, zone}) {
   return instance ? `${instancePath(instance)}/override`

@@ -1,5 +1,5 @@
 // Polls the data that the watch does not deliver. A page polls only what it shows, and a hidden tab polls nothing.
-import {get, instancePath, namespacePath, servicePath} from './api.js';
+import {get, instancePath, mirrorPath, namespacePath, servicePath} from './api.js';
 import {loadHistory} from './history.js';
 import {isAdmin, mayDiscover, missingPermission} from './permissions.js';
 import {recordAge, votersMissing} from './quorum.js';
@@ -36,6 +36,8 @@ export function startPolling() {
   poll('locks', 2_000, ({page}) => page === 'locks' && !missingPermission('LOCK') && lockListPath(page));
   poll('sessions', 2_000, ({page}) => page === 'sessions' && !missingPermission('LOCK') && lockListPath(page));
   poll('keys', 2_000, ({page}) => page === 'keys' && !missingPermission('KV_READ') && lockListPath(page), loadKeys);
+  poll('remotes', 5_000, () => mayDiscover() && '/v1/remotes'); // every page warns of stale mirrors
+  poll('mirror', 2_000, ({page, params}) => page === 'mirror' && !missingPermission('DISCOVER', params.service) && mirrorListPath());
   poll('grants', 10_000, ({page}) => page === 'tokens' && isAdmin() && '/v1/grants', loadGrants);
   setInterval(() => document.hidden || changed(), 1_000); // updates relative times
 }
@@ -57,6 +59,12 @@ export function lockListPath(list) {
   const {namespace, params: {after = ''}} = state.route;
   const prefix = list === 'sessions' ? {} : {prefix: state.filter.text};
   return `${namespacePath(namespace)}/${list}?${new URLSearchParams({...prefix, page_size: PAGE_ROWS, page_token: after, 'read.consistency': 'local'})}`;
+}
+
+function mirrorListPath() {
+  const {namespace, params: {cluster, service, after = ''}} = state.route;
+  const size = service ? {filter: 'all', limit: PAGE_ROWS} : {page_size: PAGE_ROWS};
+  return `${mirrorPath(cluster, namespace, service)}?${new URLSearchParams({...size, page_token: after})}`;
 }
 
 function catalogQuery(name, params) {

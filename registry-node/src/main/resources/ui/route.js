@@ -1,12 +1,15 @@
 // Parses and builds the URL fragments of the UI, such as #/services/default/payments/p1 and #/events/default?service=payments.
 
-const TOP_LEVEL_PAGES = ['cluster', 'services', 'hosts', 'search', 'overrides', 'locks', 'sessions', 'keys', 'events', 'tokens'];
+const TOP_LEVEL_PAGES = ['cluster', 'services', 'hosts', 'search', 'overrides', 'locks', 'sessions', 'keys', 'federation', 'events', 'tokens'];
 
 /** Parses a URL fragment. The page is "notFound" if the fragment is invalid. */
 export function parseRoute(hash) {
   const [path, ...query] = hash.split('?');
   const params = Object.fromEntries(new URLSearchParams(query.join('?')));
   const route = {...parsePath(path), params};
+  if (route.page === 'federation' && params.cluster) {
+    return {...route, page: 'mirror'};
+  }
   return route.page === 'hosts' && params.host ? {...route, page: 'host', host: params.host} : route;
 }
 

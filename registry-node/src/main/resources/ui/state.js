@@ -7,7 +7,10 @@ const EMPTY_FILTER = {text: '', unhealthy: false, expanded: false, status: '', s
 
 export const state = {
   route: {page: 'cluster', namespace: 'default', params: {}},
-  /** The watch connection. `phase` is connecting, live, reconnecting or denied. `since` is the time at which it was lost. */
+  /**
+   * The watch connection. `phase` is connecting, live, reconnecting, denied, or foreign if the namespace has another home.
+   * `since` is the time at which it was lost.
+   */
   connection: {phase: 'connecting', origin: location.origin, node: '', revision: null, since: null, error: '', allUnreachable: false},
   /** The age of its data that the connected node last reported, and when the report arrived. Null before the first report. */
   freshness: null,
@@ -70,11 +73,21 @@ export function resource(name) {
   return state.resources[name] ?? {path: null, value: null, error: ''};
 }
 
+/** Returns the remote clusters in failover order, each as {remote, mirrors}. */
+export function remotes() {
+  return resource('remotes').value?.remotes ?? [];
+}
+
+/** Returns the settings of the remote cluster that is the home of a namespace, or undefined if this cluster is. */
+export function homeOf(namespace) {
+  return remotes().find(({remote}) => remote.home_namespaces.includes(namespace))?.remote;
+}
+
 /** Clears the state that belongs to the previous page, and applies the filter in the URL of the current one. */
 export function resetPage() {
   const {service = '', instance = '', q: text = ''} = state.route.params;
   Object.assign(state, {filter: {...EMPTY_FILTER, service, instance, text}, rows: PAGE_ROWS, dialog: null, signIn: null, newToken: null, history: null});
-  state.resources = {namespaces: state.resources.namespaces};
+  state.resources = {namespaces: state.resources.namespaces, remotes: state.resources.remotes};
 }
 
 /** Clears all data that was loaded with the previous token. The members are kept, because failover needs their addresses. */

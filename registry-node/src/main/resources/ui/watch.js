@@ -69,7 +69,7 @@ export function watchRoute(onPermissionChange) {
   }
   current?.stop();
   state.catalog = null;
-  if (state.connection.phase === 'denied') {
+  if (['denied', 'foreign'].includes(state.connection.phase)) {
     state.connection = {...state.connection, phase: 'connecting', error: ''};
   }
   current = new Watch(scope, onPermissionChange);
@@ -113,6 +113,10 @@ class Watch {
           await this.awaitPermission(error);
           continue;
         }
+        if (!this.stopped && error.reason === 'WRONG_CLUSTER') {
+          await this.awaitHome(error);
+          continue;
+        }
         this.onFailure(error);
       }
       const origins = readableOrigins();
@@ -135,6 +139,15 @@ class Watch {
     }
     this.onPermissionChange();
     return new Promise(resolve => setTimeout(resolve, error.denied ? MAX_BACKOFF_MILLIS : Math.random() * this.jitterMillis));
+  }
+
+  /** Waits while the home of the namespace is another cluster. All nodes agree on that, so failover would not help. */
+  awaitHome(error) {
+    this.resume = null;
+    state.catalog = null;
+    state.connection = {...state.connection, phase: 'foreign', error: error.text, since: null, allUnreachable: false};
+    changed();
+    return new Promise(resolve => setTimeout(resolve, MAX_BACKOFF_MILLIS));
   }
 
   onFailure(error) {
@@ -213,7 +226,7 @@ class Watch {
   }
 
   onProgress(origin, node, revision) {
-    if (this.failures > 0 || state.connection.phase === 'denied') {
+    if (this.failures > 0 || ['denied', 'foreign'].includes(state.connection.phase)) {
       this.onPermissionChange(); // permission changes were not reported while the stream was down
     }
     this.failures = 0;

@@ -2,10 +2,10 @@
 import {el} from '../dom.js';
 import {duration, isWebAddress, number, plural, reason, status} from '../format.js';
 import {isEnforced} from '../permissions.js';
-import {to} from '../route.js';
-import {PAGE_ROWS, changed, originOf, registryNow, resource, state} from '../state.js';
+import {currentWith, to} from '../route.js';
+import {PAGE_ROWS, changed, originOf, registryNow, remotes, resource, state} from '../state.js';
 
-/** The [tone, icon, tooltip] of each instance and check status. The icon distinguishes them without relying on color. */
+/** The [tone, icon, tooltip] of each instance, check and mirror status. The icon distinguishes them without relying on color. */
 const STATUS_STYLES = {
   UP: ['good', '●'],
   WARN: ['warn', '▲', 'A health check reports a warning. The instance still receives traffic.'],
@@ -17,6 +17,9 @@ const STATUS_STYLES = {
   PASSING: ['good', '●'],
   WARNING: ['warn', '▲'],
   CRITICAL: ['critical', '✕'],
+  FRESH: ['good', '●'],
+  STALE: ['warn', '▲', 'The mirror is older than federation.stale-after, or its age is unknown. It is still served.'],
+  SYNCING: ['info', '◔', 'The mirror has never been synchronized, so it cannot be read.'],
 };
 
 const STATUSES = ['UP', 'WARN', 'STARTING', 'DRAINING', 'OUT_OF_SERVICE', 'DOWN', 'LAPSED'].map(each => `EFFECTIVE_STATUS_${each}`);
@@ -134,6 +137,14 @@ export function moreButton(total, noun) {
       el.span({class: 'dim'}, ` ${number(state.rows)} of ${number(total)} ${noun}`));
 }
 
+/** Returns the links to the first and the next page of a list that the node pages, or null if it has only one page. */
+export function pageLinks(params, nextToken) {
+  const {after} = state.route.params;
+  return after || nextToken ? el.p({class: 'more actions'},
+      after ? el.a({class: 'button', href: currentWith(params)}, 'First page') : null,
+      nextToken ? el.a({class: 'button', href: currentWith({...params, after: nextToken})}, 'Next page') : null) : null;
+}
+
 export function showMore() {
   state.rows += PAGE_ROWS;
   changed();
@@ -186,17 +197,18 @@ export function matches(filter, ...texts) {
   return needle === '' || texts.some(text => text.toLowerCase().includes(needle));
 }
 
-/** Returns the namespace selector. A namespace without instances is not listed, but can be opened by its URL. */
+/** Returns the namespace selector. A local namespace without instances is not listed, but can be opened by its URL. */
 export function namespaceField() {
   const {page, namespace} = state.route;
   const known = (resource('namespaces').value?.namespaces ?? []).map(each => each.namespace);
-  const all = [...new Set([...known, 'default', namespace])].sort();
+  const homes = new Map(remotes().flatMap(({remote}) => remote.home_namespaces.map(each => [each, remote.name])));
+  const all = [...new Set([...known, ...homes.keys(), 'default', namespace])].sort();
   return field('Namespace', el.select({
     value: namespace,
     onChange: event => {
       location.hash = to(page, event.target.value);
     },
-  }, all.map(each => el.option({value: each, selected: each === namespace}, each))));
+  }, all.map(each => el.option({value: each, selected: each === namespace}, homes.has(each) ? `${each} (in ${homes.get(each)})` : each))));
 }
 
 /** Returns the placeholder for a list without rows. */

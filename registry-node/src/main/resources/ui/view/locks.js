@@ -7,7 +7,7 @@ import {currentWith, to} from '../route.js';
 import {resource, state} from '../state.js';
 import {toEditable} from '../values.js';
 import {deniedNotice, partialNote} from './access.js';
-import {badge, dash, empty, field, namespaceField, setFilter, table, withResource} from './components.js';
+import {badge, dash, empty, field, namespaceField, pageLinks, setFilter, table, withResource} from './components.js';
 import {openDialog} from './dialog.js';
 
 /** The tabs by page name, each with the permission that lists its items and the feature level that creates them. */
@@ -101,13 +101,10 @@ function prefixParams(prefix = state.filter.text) {
 function list({title, columns, items, row, none}, response) {
   const rows = items(response).map(row);
   const {after} = state.route.params;
-  const next = response.next_page_token;
   return [
     rows.length > 0 ? table(columns, rows, {label: title})
         : empty(after ? `No further ${title.toLowerCase()}.` : state.filter.text === '' ? none : `No ${title.toLowerCase()} match the prefix.`),
-    after || next ? el.p({class: 'more actions'},
-        after ? el.a({class: 'button', href: currentWith(prefixParams())}, 'First page') : null,
-        next ? el.a({class: 'button', href: currentWith({...prefixParams(), after: next})}, 'Next page') : null) : null,
+    pageLinks(prefixParams(), response.next_page_token),
   ];
 }
 

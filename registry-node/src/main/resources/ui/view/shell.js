@@ -5,16 +5,18 @@ import {number} from '../format.js';
 import {missingPermission} from '../permissions.js';
 import {dataAge, isStale, outage} from '../quorum.js';
 import {to} from '../route.js';
-import {changed, originOf, state} from '../state.js';
+import {changed, homeOf, originOf, state} from '../state.js';
 import {canFailOver} from '../watch.js';
 import {isSigningIn, signInPage, userMenu} from './access.js';
 import {clusterPage} from './cluster.js';
 import {empty} from './components.js';
 import {dialogView} from './dialog.js';
 import {eventsPage} from './events.js';
+import {federationPage, foreignNamespacePage, mirrorWarning} from './federation.js';
 import {hostPage, hostsPage} from './hosts.js';
 import {instancePage} from './instance.js';
 import {locksPage} from './locks.js';
+import {mirrorPage} from './mirror.js';
 import {overridesPage} from './overrides.js';
 import {searchPage} from './search.js';
 import {servicePage} from './service.js';
@@ -33,10 +35,14 @@ const PAGES = {
   locks: locksPage,
   sessions: locksPage,
   keys: locksPage,
+  federation: federationPage,
+  mirror: mirrorPage,
   events: eventsPage,
   tokens: tokensPage,
   notFound: notFoundPage,
 };
+/** The pages that show one namespace of this cluster. */
+const NAMESPACE_PAGES = ['services', 'service', 'instance', 'overrides', 'locks', 'sessions', 'keys', 'events'];
 /** A lost connection is reported only after this time, because failover is usually quicker. */
 const FAILOVER_MILLIS = 2_000;
 const THEMES = ['auto', 'light', 'dark'];
@@ -49,13 +55,14 @@ export function shell() {
           el.a({class: 'brand', href: to('cluster')}, el.img({src: 'icon.svg', alt: '', width: 26, height: 26}), 'Service registry'),
           el.nav({'aria-label': 'Pages'}, link('cluster', 'Cluster'), link('services', 'Services', 'service', 'instance'), link('hosts', 'Hosts', 'host'),
               link('search', 'Search'), link('overrides', 'Overrides'), link('locks', 'Locks and keys', 'sessions', 'keys'),
-              link('events', 'Events'), link('tokens', 'Tokens')),
+              link('federation', 'Federation', 'mirror'), link('events', 'Events'), link('tokens', 'Tokens')),
           connectionStatus(problem),
           userMenu(),
           themeButton()),
       el.main({id: 'main', tabindex: -1}, isSigningIn() ? signInPage() : isStatusKnown() ? [
         problem ? outageNotice(problem) : warnings(),
-        PAGES[state.route.page](),
+        mirrorWarning(),
+        NAMESPACE_PAGES.includes(state.route.page) && homeOf(state.route.namespace) ? foreignNamespacePage() : PAGES[state.route.page](),
         canFailOver() ? null : noFailoverNote(),
       ] : el.p({key: 'loading', class: 'loading'}, 'Loading…')),
       el.p({class: `toast ${state.toast ? '' : 'none'}`, role: 'status'}, state.toast,
@@ -96,6 +103,9 @@ function connectionStatus(problem) {
   }
   if (state.authError !== null || phase === 'denied') {
     return statusPill('', state.authError === null ? 'No permission to watch' : 'Not signed in', '');
+  }
+  if (phase === 'foreign') {
+    return statusPill('', 'Remote namespace', '');
   }
   if (phase === 'live') {
     return isStale() ? statusPill('reconnecting', `${node} has no majority`, dataAge().short) : statusPill('live', `Live from ${node}`, `revision ${number(revision)}`);
